@@ -1,25 +1,51 @@
 //! Elects a leader. Run it once for each ID: `campaign ID 127.0.0.1:7400 127.0.0.1:7401 127.0.0.1:7402`
 
 use std::time::Duration;
-use synod::runtime::{Options, lock::Locks};
+use synod::runtime::replica::{Context, MemoryStateMachine, Options, Replicated};
+
+/// The number of reports, which only the leader may write.
+#[derive(Default, serde::Serialize, serde::Deserialize)]
+struct Reports(u64);
+
+impl MemoryStateMachine for Reports {
+    /// The fencing token of the writer.
+    type Command = u64;
+    /// Whether the report was accepted.
+    type Output = bool;
+    type Query = ();
+    type Answer = u64;
+
+    const USES_CONTEXT: bool = true;
+
+    fn apply_with(&mut self, context: &Context<'_>, token: u64) -> bool {
+        let is_leader = context.holds_lock("reporter", token);
+        self.0 += u64::from(is_leader);
+        is_leader
+    }
+
+    fn query(&self, (): ()) -> u64 {
+        self.0
+    }
+}
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let mut args = std::env::args().skip(1);
     let id: usize = args.next().ok_or("usage: campaign ID ADDRESS...")?.parse()?;
-    let locks = Locks::open(Options::new(format!("campaign-{id}"), id, args)).await?;
+    let reports = Replicated::open(Reports::default(), Options::new(format!("campaign-{id}"), id, args)).await?;
+    let locks = reports.locks();
     loop {
-        let guard = locks.campaign("scheduler", &format!("process {id}")).await?;
+        let guard = locks.campaign("reporter", &format!("process {id}")).await?;
         tokio::select! {
-            () = lead(guard.token()) => {}
+            () = lead(&reports, guard.token()) => {}
             () = guard.lost() => eprintln!("another process may lead now"),
         }
         guard.release().await;
     }
 }
 
-async fn lead(token: u64) {
-    loop {
+async fn lead(reports: &Replicated<Reports>, token: u64) {
+    while let Ok(true) = reports.propose(token).await {
         println!("leading with token {token}");
         tokio::time::sleep(Duration::from_secs(1)).await;
     }

@@ -1,13 +1,14 @@
 //! The task of one call for a lock: it queues a lease, renews it while the caller waits or holds, and releases it.
 
 use super::guard::{LeaseGuard, passed};
-use super::monitor::{Monitor, TICK, is_transient};
-use super::table::{Claim, Command, Output};
 use crate::runtime::env::invariant;
+use crate::runtime::node;
 use crate::runtime::replica::Error;
+use crate::runtime::replica::locks::carrier::Carrier;
+use crate::runtime::replica::locks::monitor::TICK;
+use crate::runtime::replica::locks::{Change, Claim, Command};
 use crate::service::key_value::keyspace::LEASES;
 use std::ops::Add;
-use std::pin::pin;
 use std::time::Duration;
 use tokio::sync::{oneshot, watch};
 use tokio::time::{Instant, sleep};
@@ -21,102 +22,135 @@ pub(super) fn deadline<T: Add<Duration, Output = T>>(sent: T, ttl: Duration) -> 
     sent + (ttl - ttl / 10)
 }
 
-pub(super) struct Task<'a> {
-    pub monitor: &'a Monitor,
+/// Returns `true` if a retry may succeed, or else shows why the replica has stopped.
+fn is_transient(error: &Error) -> bool {
+    matches!(error, Error::Unavailable(_) | Error::Unknown(_) | Error::Node(node::Error::Suspended(_)))
+}
+
+pub(super) struct Task {
+    pub carrier: Carrier,
     pub claim: Claim,
     pub ttl: Duration,
     pub waits: bool,
 }
 
-impl Task<'_> {
+impl Task {
     pub async fn run(self, mut caller: Caller) {
         while !caller.is_closed() {
-            let sent = self.monitor.clock.now();
+            let sent = self.now();
             let ttl_millis = self.ttl.as_millis() as u64;
             let acquire = Command::Acquire { claim: self.claim.clone(), ttl_millis, waits: self.waits };
-            let refusal = match self.monitor.replica.propose(acquire).await {
-                Ok(Output::Leased(lease)) => {
-                    let Some(waiting) = self.use_lease(lease, sent, caller).await else { return };
-                    caller = waiting;
-                    continue;
-                }
-                Err(error) if self.waits && is_transient(&error) || matches!(error, Error::OutputLost) => {
+            let table = match self.carrier.submit(Change::Queue(acquire)).await {
+                Ok(table) => table,
+                Err(error) if self.waits && is_transient(&error) => {
                     tracing::warn!("still waiting for the lock {:?}: {error}", self.claim.name);
                     sleep(TICK.get()).await;
                     continue;
                 }
-                Ok(Output::NoLease) => Ok(None),
-                Ok(Output::Full) => {
-                    Err(Error::Invalid(format!("the limit of {LEASES} holders and waiters is reached")))
-                }
-                Err(error) => Err(error),
+                Err(error) => return drop(caller.send(Err(error))),
             };
-            return drop(caller.send(refusal));
+            let lease = table.queues().lease_of(&self.claim);
+            let is_taken = table.queues().first(&self.claim.name).is_some();
+            let is_full = !table.queues().leases().has_room();
+            drop(table);
+            match lease {
+                Some(lease) => match self.use_lease(lease, sent, caller).await {
+                    Some(waiting) => caller = waiting,
+                    None => return,
+                },
+                None if is_taken && !self.waits => return drop(caller.send(Ok(None))),
+                None if is_full => {
+                    let reason = format!("the limit of {LEASES} holders and waiters is reached");
+                    return drop(caller.send(Err(Error::Invalid(reason))));
+                }
+                // The obstacle has gone since the command was applied, or the lease has ended already.
+                None => {}
+            }
         }
     }
 
-    /// Returns the caller if the lease has ended before its turn.
+    /// Returns the caller if the lease has ended or was revoked before its turn.
     async fn use_lease(&self, lease: u64, sent: Instant, mut caller: Caller) -> Option<Caller> {
+        let view = self.carrier.view();
         let (extend, mut deadline) = watch::channel(deadline(sent, self.ttl));
-        let (release, mut released) = oneshot::channel();
-        let mut releaser = None;
-        {
-            let mut renewals = pin!(self.renew(lease, sent, extend));
-            let turn = async {
-                self.monitor.turn(&self.claim.name, lease).await;
-                let _ = deadline.wait_for(|deadline| *deadline > self.monitor.clock.now() + self.ttl / 3).await;
-            };
-            tokio::select! {
-                biased;
-                () = &mut renewals => return Some(caller),
-                () = caller.closed() => {}
-                () = turn => invariant!(self.is_first(lease), "lease {lease} must be the first in its queue"),
+        let mut renewals = Box::pin(self.renew_until_revoked(lease, sent, extend));
+        let turn = async {
+            view.turn(&self.claim.name, lease).await;
+            let _ = deadline.wait_for(|deadline| *deadline > self.now() + self.ttl / 3).await;
+        };
+        let has_ended = tokio::select! {
+            biased;
+            () = &mut renewals => true,
+            () = caller.closed() => false,
+            () = turn => {
+                invariant!(view.table().queues().is_first(lease), "lease {lease} must be the first in its queue");
+                false
             }
-            let clock = self.monitor.clock;
-            drop(caller.send(Ok(Some(LeaseGuard { token: lease, clock, deadline: deadline.clone(), release }))));
-            tokio::select! {
-                biased;
-                () = passed(clock, deadline) => {}
-                sender = &mut released => releaser = Some(sender),
-                () = renewals => {}
+        };
+        if has_ended {
+            // A lease that was revoked just as its turn came blocks the lock, and the retry would find it again.
+            if view.table().queues().claim(lease).is_some() {
+                self.release(lease).await;
             }
+            return Some(caller);
         }
+        let (release, mut released) = oneshot::channel();
+        let guard = LeaseGuard { token: lease, clock: view.clock, deadline: deadline.clone(), release };
+        // A caller that has left drops the guard, which releases the lease.
+        drop(caller.send(Ok(Some(guard))));
+        // This drops the renewals, which tells the guard that the lock is lost.
+        let releaser = tokio::select! {
+            biased;
+            () = passed(view.clock, deadline) => None,
+            sender = &mut released => Some(sender),
+            () = renewals => None,
+        };
         // The holder of a lost lock may still be stopping its work.
         let _releaser = match releaser {
             Some(sender) => sender,
             None => released.await,
         };
-        let _ = self.monitor.replica.propose(Command::Release { lease }).await;
+        self.release(lease).await;
         None
     }
 
-    fn is_first(&self, lease: u64) -> bool {
-        self.monitor.table.borrow().1.holder(&self.claim.name).is_some_and(|holder| holder.token() == lease)
+    /// If this fails, the lease expires.
+    async fn release(&self, lease: u64) {
+        let _ = self.carrier.submit(Change::Queue(Command::Release { lease })).await;
     }
 
-    /// Renews the lease until it has ended or the replica has stopped.
+    /// Renews the lease until it has ended or was revoked, or the replica has stopped.
+    async fn renew_until_revoked(&self, lease: u64, renewed: Instant, extend: watch::Sender<Instant>) {
+        tokio::select! {
+            biased;
+            _ = self.carrier.replica().stopped() => {}
+            () = self.carrier.view().revoked(lease) => {}
+            () = self.renew(lease, renewed, extend) => {}
+        }
+    }
+
     async fn renew(&self, lease: u64, mut renewed: Instant, extend: watch::Sender<Instant>) {
+        let view = self.carrier.view();
         loop {
-            tokio::select! {
-                biased;
-                _ = self.monitor.replica.stopped() => return,
-                () = self.monitor.clock.sleep_until(renewed + self.ttl / 3) => {}
-            }
-            let sent = self.monitor.clock.now();
-            match self.monitor.replica.propose(Command::Renew { lease }).await {
-                Ok(Output::Leased(_)) => {
+            view.clock.sleep_until(renewed + self.ttl / 3).await;
+            let sent = self.now();
+            let renewal = self.carrier.submit(Change::Queue(Command::Renew { lease })).await;
+            match renewal.map(|table| table.is_live(lease)) {
+                Ok(true) => {
                     extend.send_replace(deadline(sent, self.ttl));
                     renewed = sent;
                 }
-                Ok(_) => {
-                    invariant!(
-                        self.monitor.clock.now() >= *extend.borrow(),
-                        "lease {lease} must last until its deadline"
-                    );
+                Ok(false) => {
+                    // A revocation is published before this answer, and would have ended the renewals.
+                    invariant!(self.now() >= *extend.borrow(), "lease {lease} must last until its deadline");
                     return;
                 }
                 Err(_) => sleep(TICK.get()).await,
             }
         }
+    }
+
+    fn now(&self) -> Instant {
+        self.carrier.view().clock.now()
     }
 }

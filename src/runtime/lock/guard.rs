@@ -20,9 +20,11 @@ pub struct LeaseGuard {
 
 impl LeaseGuard {
     /// Returns the fencing token, which is larger than that of every earlier holder of this lock, across all restarts.
+    /// After a restore that rests on the date, or on a [floor](super::Locks::set_token_floor).
     ///
     /// A paused holder may have lost the lock without knowing, so the protected resource must reject tokens below the
-    /// largest that it has seen.
+    /// largest that it has seen. A state machine on the same log can [check](crate::runtime::replica::Context::holds_lock)
+    /// the token instead.
     pub fn token(&self) -> u64 {
         self.token
     }
@@ -32,9 +34,10 @@ impl LeaseGuard {
         self.deadline.has_changed().is_ok() && self.clock.now() < *self.deadline.borrow()
     }
 
-    /// Waits until the lock may be lost, because its lease could not be renewed in time or the replica has stopped.
-    /// That is a tenth of the lease before another process can get it. To continue, release the guard and acquire
-    /// the lock again.
+    /// Waits until the lock may be lost, because its lease could not be renewed in time, it was
+    /// [revoked](super::Locks::revoke), or the replica has stopped. That is at least a tenth of the lease before another
+    /// process can get it, unless an operator [forces](super::Locks::revoke_now) that. To continue, release the guard
+    /// and acquire the lock again.
     ///
     /// # Cancel safety
     ///

@@ -1,17 +1,15 @@
 //! The application's handle to the locks.
 
-use super::LeaseGuard;
 use super::claim::Task;
-use super::monitor::Monitor;
-use super::table::{Claim, Holder, Table};
-use crate::runtime::env::{self, Spawner};
-use crate::runtime::replica::{Error, Options, Replica, Replicated};
+use super::{Holder, LeaseGuard, LeaseInfo};
+use crate::runtime::env;
+use crate::runtime::replica::locks::carrier::Carrier;
+use crate::runtime::replica::locks::{Change, Claim, MAX_FLOOR, Queues};
+use crate::runtime::replica::{Error, MemoryStateMachine, Options, Replica, Replicated};
 use std::fmt;
 use std::ops::RangeInclusive;
-use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
-use tokio_util::sync::{CancellationToken, DropGuard};
 
 const DEFAULT_LEASE: Duration = Duration::from_secs(10);
 const LEASES: RangeInclusive<Duration> = Duration::from_secs(1)..=Duration::from_secs(24 * 3600);
@@ -19,35 +17,40 @@ const LEASES: RangeInclusive<Duration> = Duration::from_secs(1)..=Duration::from
 /// The largest size of a name and a value together.
 const MAX_CLAIM_BYTES: usize = 64 << 10;
 
-/// A replica of a set of named locks. See [the module](super) for an example.
+/// The named locks of a cluster. See [the module](super) for an example.
 ///
-/// Clones share the replica, which stops once all clones and guards are dropped. Locks are not reentrant.
+/// Clones share the replica. They and their guards keep it running, like any other handle. Locks are not reentrant.
 #[derive(Clone)]
 pub struct Locks {
-    shared: Arc<Shared>,
+    carrier: Carrier,
     ttl: Duration,
 }
 
-struct Shared {
-    monitor: Arc<Monitor>,
-    spawner: Spawner,
-    _stops_monitor: DropGuard,
+impl<M: MemoryStateMachine> Replicated<M> {
+    /// Returns the locks of this cluster. They use its log, members and backups, and the machine can
+    /// [check](crate::runtime::replica::Context::holds_lock) their tokens.
+    ///
+    /// Each operation on a lock takes an index of the log, but does not reach the machine or the stream of
+    /// [applied](Replica::applied) commands. During an upgrade from a release of Synod without these locks, calls wait
+    /// until all members are upgraded.
+    pub fn locks(&self) -> Locks {
+        Locks::on(Carrier::of(self))
+    }
 }
 
 impl Locks {
-    /// Starts a replica. Locks are available while a majority of the replicas is.
+    /// Starts a replica of a cluster that has only locks. They are available while a majority of the replicas is.
+    /// An application with replicated data should use [`Replicated::locks`] instead.
     ///
     /// # Errors
     ///
     /// See [`Replica::open`].
     pub async fn open(options: Options) -> Result<Self, Error> {
-        let replica = Replicated::open(Table::default(), options).await?;
-        let (spawner, stop) = (replica.spawner(), CancellationToken::new());
-        let monitor = Arc::new(Monitor::new(replica));
-        let running = monitor.clone();
-        spawner.spawn(stop.clone().run_until_cancelled_owned(async move { running.run().await }));
-        let shared = Shared { monitor, spawner, _stops_monitor: stop.drop_guard() };
-        Ok(Locks { shared: Arc::new(shared), ttl: DEFAULT_LEASE })
+        Ok(Replicated::open(Queues::default(), options).await?.locks())
+    }
+
+    fn on(carrier: Carrier) -> Self {
+        Locks { carrier, ttl: DEFAULT_LEASE }
     }
 
     /// Sets the lease of this handle's later calls, which is how long a failed holder blocks the others. It must be
@@ -95,13 +98,14 @@ impl Locks {
     }
 
     /// Returns the holder of a lock or the leader of an election, linearizably. It may have failed within its lease.
+    /// A holder that was [revoked](Self::revoke) does not count.
     ///
     /// # Errors
     ///
     /// See [`Replicated::read`].
     #[doc(alias = "leader")]
     pub async fn holder(&self, name: &str) -> Result<Option<Holder>, Error> {
-        Ok(self.shared.monitor.replica.read(()).await?.holder(&name.into()))
+        Ok(Holder::of(&self.carrier.read().await?, name))
     }
 
     /// Waits until the holder differs from `known`, and returns it. Holders in between may be skipped.
@@ -111,23 +115,84 @@ impl Locks {
     /// See [`Replicated::read`].
     #[doc(alias = "observe")]
     pub async fn next_holder(&self, name: &str, known: Option<&Holder>) -> Result<Option<Holder>, Error> {
-        let (monitor, name) = (&self.shared.monitor, name.into());
-        let (current, _) = monitor.replica.read_indexed(()).await?;
-        let differs = |(index, table): &(u64, Table)| *index >= current && table.holder(&name).as_ref() != known;
-        let mut copies = monitor.table.subscribe();
+        self.carrier.read().await?;
+        let mut tables = self.carrier.view().subscribe();
         tokio::select! {
             biased;
-            error = monitor.replica.stopped() => Err(error),
-            Ok(copy) = copies.wait_for(differs) => Ok(copy.1.holder(&name)),
+            error = self.replica().stopped() => Err(error),
+            Ok(table) = tables.wait_for(|table| Holder::of(table, name).as_ref() != known) => {
+                Ok(Holder::of(&table, name))
+            }
         }
     }
 
-    /// Returns the replica, for its status and for changes of the members.
-    pub fn replica(&self) -> &Replica<impl Send + use<>, impl Send + use<>> {
-        &*self.shared.monitor.replica
+    /// Returns the holders and waiters of all locks, linearizably. They are sorted by name, and then in the order in
+    /// which they get the lock.
+    ///
+    /// # Errors
+    ///
+    /// See [`Replicated::read`].
+    pub async fn list(&self) -> Result<Vec<LeaseInfo>, Error> {
+        let table = self.carrier.read().await?;
+        Ok(table.queues().in_order().filter_map(|token| LeaseInfo::of(&table, token)).collect())
     }
 
-    /// Stops the replica. Its guards are lost, and their leases expire, so [release](LeaseGuard::release) them first.
+    /// Takes the lock `name` from the holder with this token. Returns `false`, and does nothing, if that lock has no
+    /// such lease. So a late or repeated call cannot affect a successor.
+    ///
+    /// The token is no longer [current](crate::runtime::replica::Context::holds_lock), and the lease cannot be renewed.
+    /// The guard is [lost](LeaseGuard::lost) when its replica learns of that, or else at its usual deadline. The next
+    /// waiter gets the lock once the guard is released or the lease has expired, so two guards are never held at once.
+    ///
+    /// If the token is a waiter's, its call moves to the end of the queue, with a new token.
+    ///
+    /// # Errors
+    ///
+    /// See [`Replica::propose`]. The call can be repeated after any error.
+    pub async fn revoke(&self, name: &str, token: u64) -> Result<bool, Error> {
+        self.revoke_lease(name, token, false).await
+    }
+
+    /// Like [`revoke`](Self::revoke), but the next waiter gets the lock at once. Use it for a holder that is known to
+    /// be dead.
+    ///
+    /// **A holder that still runs may believe that it has the lock** until its replica learns otherwise, or until its
+    /// deadline. Only the fencing token protects a resource meanwhile.
+    ///
+    /// # Errors
+    ///
+    /// See [`revoke`](Self::revoke).
+    #[doc(alias("force_unlock", "break_lock"))]
+    pub async fn revoke_now(&self, name: &str, token: u64) -> Result<bool, Error> {
+        self.revoke_lease(name, token, true).await
+    }
+
+    /// Makes the token of every later holder, of any lock, exceed `floor`. Tokens never decrease, so the call can be
+    /// repeated at every start. Current holders keep their tokens. A waiter whose token is too low queues again.
+    ///
+    /// Tokens grow by themselves, also after a restore. They need a floor if the date was wrong at a restore, or if a
+    /// resource has seen the tokens of another lock service.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Error::Invalid`] if `floor` exceeds 2<sup>62</sup>. Otherwise see [`revoke`](Self::revoke).
+    pub async fn set_token_floor(&self, floor: u64) -> Result<(), Error> {
+        if floor > MAX_FLOOR {
+            return Err(Error::Invalid(format!(
+                "the floor of the tokens ({floor}) must be at most 2^62 ({MAX_FLOOR})"
+            )));
+        }
+        self.carrier.submit(Change::Floor(floor)).await.map(drop)
+    }
+
+    /// Returns the replica whose log has these locks, for its status, backups and changes of the members. For
+    /// [`Replicated::locks`] that is the application's replica.
+    pub fn replica(&self) -> &Replica<impl Send + use<>, impl Send + use<>> {
+        self.carrier.replica()
+    }
+
+    /// Stops the [replica](Self::replica), including the application's machine if it has one. Its guards are lost, and
+    /// their leases expire, so [release](LeaseGuard::release) them first.
     ///
     /// # Errors
     ///
@@ -136,19 +201,28 @@ impl Locks {
         self.replica().shutdown().await
     }
 
+    async fn revoke_lease(&self, name: &str, lease: u64, is_forced: bool) -> Result<bool, Error> {
+        // A token never passes to another lease, so the check need not be atomic with the change.
+        let exists = self.carrier.read().await?.queues().claim(lease).is_some_and(|claim| *claim.name == *name);
+        if exists {
+            self.carrier.submit(Change::Revoke { lease, is_forced }).await?;
+        }
+        Ok(exists)
+    }
+
     async fn claim(&self, name: &str, value: &str, waits: bool) -> Result<Option<LeaseGuard>, Error> {
-        let (Locks { shared, ttl }, bytes) = (self.clone(), name.len() + value.len());
+        let ttl = self.ttl;
+        let bytes = name.len() + value.len();
         if !LEASES.contains(&ttl) {
             return Err(Error::Invalid(format!("the lease ({ttl:?}) must be between a second and a day")));
         }
         if bytes > MAX_CLAIM_BYTES {
             return Err(Error::Invalid(format!("a lock's name and value ({bytes} bytes) must not exceed 64 KiB")));
         }
-        let (claim, (caller, guard)) =
-            (Claim { id: env::random(), name: name.into(), value: value.into() }, oneshot::channel());
-        self.shared
-            .spawner
-            .spawn(async move { Task { monitor: &shared.monitor, claim, ttl, waits }.run(caller).await });
+        let claim = Claim { id: env::random(), name: name.into(), value: value.into() };
+        let task = Task { carrier: self.carrier.clone(), claim, ttl, waits };
+        let (caller, guard) = oneshot::channel();
+        self.carrier.view().spawner.spawn(task.run(caller));
         match guard.await {
             Ok(outcome) => outcome,
             Err(_) => Err(self.replica().stopped().await),

@@ -1,7 +1,9 @@
 //! Distributed locks and leader election, which survive the failure of their holder.
 //!
-//! Each process of the application opens a replica of [`Locks`]. A lock is held under a lease that is renewed in the
-//! background, so a holder that exits, crashes or is cut off loses it. `docs/use/locks.md` has the guarantees.
+//! Each process of the application is a replica. [`Replicated::locks`](super::Replicated::locks) returns locks on the
+//! application's own log, and [`Locks::open`] starts a cluster that has nothing else. A lock is held under a lease that
+//! is renewed in the background, so a holder that exits, crashes or is cut off loses it. `docs/use/locks.md` has the
+//! guarantees.
 //!
 //! ```no_run
 //! use synod::runtime::{Options, lock::Locks};
@@ -24,18 +26,17 @@
 #![doc(alias("leader election", "distributed lock", "fencing token"))]
 
 mod claim;
-// Public for the key-value server alone.
-#[doc(hidden)]
-pub mod countdown;
 mod guard;
 mod handle;
+mod listing;
 #[cfg(all(test, checkers))]
 mod model;
-mod monitor;
 mod mutex;
-mod table;
 
+// Public for the key-value server alone.
+#[doc(hidden)]
+pub use super::replica::locks::countdown;
 pub use guard::LeaseGuard;
 pub use handle::Locks;
+pub use listing::{Holder, LeaseInfo, LeaseState};
 pub use mutex::{Guard, Lock};
-pub use table::Holder;

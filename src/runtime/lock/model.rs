@@ -1,19 +1,20 @@
-//! A model of one lock, which calls the [`Table`], the [`Countdowns`] and the holder's [`deadline`].
+//! A model of one lock, which calls the [`Table`], the leader's [`Timers`] and the holder's [`deadline`].
 //!
 //! The log is given, as the engines provide it. Commands and responses may take any time, and a process may pause for
-//! any time, also between its check of the lease and its write to the resource. A crash is an endless pause.
+//! any time, also between its check of the lease and its write to the resource. A crash is an endless pause. A restart
+//! of the leader, or its replacement by a new replica, loses the timers. What it has proposed may still be applied.
 
 use super::claim::deadline;
-use super::countdown::{Countdowns, Tick};
-use super::table::{Claim, Command, Output, Table};
 use crate::check::check_model;
-use crate::runtime::MemoryStateMachine;
+use crate::runtime::replica::locks::timers::Timers;
+use crate::runtime::replica::locks::{Change, Claim, Command, Operation, Table};
 use stateright::{Model, Property};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 const EXCLUSION: &str = "at most one process has a guard that is held";
 const FENCING: &str = "the resource accepts no write of a holder after one of its successor";
-const EXPIRY: &str = "a lease is being expired within its TTL and a tick of its last renewal";
+const EXPIRY: &str = "a lease is being expired one TTL after its last renewal, unless a restart overtakes a report";
 
 const TICK: Duration = Duration::from_secs(1);
 const TTL: Duration = Duration::from_secs(2);
@@ -25,17 +26,33 @@ enum Mutant {
     ExpiryIgnoresRenewals,
     ResourceIgnoresTokens,
     CountdownStandsStill,
+    AgesAreNotCommitted,
+    AgeIgnoresRenewals,
+    RevocationFreesAtOnce,
 }
 
-struct OneLock(Option<Mutant>);
+/// What may happen once in a run.
+#[derive(Clone, Copy, PartialEq)]
+enum Disturbance {
+    Restart,
+    Revocation,
+}
+
+struct OneLock {
+    disturbance: Disturbance,
+    mutant: Option<Mutant>,
+}
 
 #[derive(Clone, Debug, Default, PartialEq, Hash)]
 struct State {
     now: Duration,
     table: Table,
-    countdowns: Countdowns,
-    /// The expiries that a leader has proposed.
-    expiries: Vec<(u64, u64)>,
+    timers: Timers,
+    /// The expiries and ages that a leader has proposed.
+    proposed: BTreeSet<Change>,
+    is_disturbed: bool,
+    /// Whether the leader has restarted before its report of ages was committed.
+    has_lost_time: bool,
     processes: [Process; 2],
     /// The processes in the order in which they got the lock.
     holders: Vec<usize>,
@@ -46,8 +63,8 @@ struct State {
 #[derive(Clone, Debug, Default, PartialEq, Hash)]
 struct Process {
     calls: u8,
-    /// The time at which the pending call was sent, and its output once it is applied.
-    call: Option<(Duration, Option<Output>)>,
+    /// The time at which the pending call was sent, and whether it is applied.
+    call: Option<(Duration, bool)>,
     last_applied: Option<Duration>,
     lease: Option<u64>,
     deadline: Duration,
@@ -57,40 +74,103 @@ struct Process {
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Action {
     Tick,
-    Expire(usize),
+    /// Applies one of the leader's proposals.
+    Commit(usize),
+    Disturb,
     /// Sends, applies or completes a call.
     Call(usize),
     Enter(usize),
     WriteAndRelease(usize),
 }
 
+impl State {
+    fn apply(&mut self, change: Change) {
+        self.table.apply(0, 0, Operation { restores: 0, change });
+    }
+
+    fn renewals(&self, lease: u64) -> Option<u64> {
+        Some(self.table.queues().leases().get(lease)?.renewals)
+    }
+
+    fn is_expiring(&self, lease: u64, renewals: u64) -> bool {
+        self.proposed.contains(&Change::Queue(Command::Expire { lease, renewals }))
+    }
+
+    /// Returns whether a proposal can still have an effect.
+    fn is_relevant(&self, change: &Change) -> bool {
+        match change {
+            Change::Queue(Command::Expire { lease, .. }) => self.renewals(*lease).is_some(),
+            Change::Ages(ages) => ages.iter().any(|age| self.renewals(age.lease).is_some()),
+            _ => true,
+        }
+    }
+}
+
 impl OneLock {
+    fn has(&self, mutant: Mutant) -> bool {
+        self.mutant == Some(mutant)
+    }
+
     fn call(&self, state: &mut State, id: usize) -> Option<()> {
-        // Only the order of the leases matters, so only their commands are counted.
-        let index = 1 + state.processes.iter().filter(|it| it.last_applied.is_some()).count() as u64;
-        let process = &mut state.processes[id];
+        let claim = Claim { id: id as u64, name: "".into(), value: "".into() };
+        let mut process = state.processes[id].clone();
         process.call = match process.call {
             // The first process renews once.
-            None if process.calls < [2, 1][id] && !process.has_written => Some((state.now, None)),
+            None if process.calls < [2, 1][id] && !process.has_written => Some((state.now, false)),
             None => return None,
-            Some((sent, None)) => {
-                let claim = Claim { id: id as u64, name: "".into(), value: "".into() };
+            Some((sent, false)) => {
                 let acquire = Command::Acquire { claim, ttl_millis: TTL.as_millis() as u64, waits: true };
-                let command = process.lease.map_or(acquire, |lease| Command::Renew { lease });
+                state.apply(Change::Queue(process.lease.map_or(acquire, |lease| Command::Renew { lease })));
                 process.last_applied = Some(state.now);
-                Some((sent, Some(state.table.apply(index, command))))
+                Some((sent, true))
             }
-            Some((sent, Some(output))) => {
-                if let Output::Leased(lease) = output {
-                    let start = if self.0 == Some(Mutant::DeadlineCountsFromResponse) { state.now } else { sent };
-                    (process.lease, process.deadline) = (Some(lease), deadline(start, TTL));
+            // The process reads the outcome from a later copy of the table.
+            Some((sent, true)) => {
+                if let Some(lease) = state.table.queues().lease_of(&claim).filter(|it| state.table.is_live(*it)) {
+                    let start = if self.has(Mutant::DeadlineCountsFromResponse) { state.now } else { sent };
+                    process.lease = Some(lease);
+                    process.deadline = deadline(start, TTL);
                 }
                 process.calls += 1;
                 None
             }
         };
-        // The worst case for the holder: the leader sees the renewal at once.
-        state.countdowns.advance(state.table.leases.iter(), Tick::Passed(Duration::ZERO));
+        state.processes[id] = process;
+        Some(())
+    }
+
+    fn commit(&self, state: &mut State, position: usize) -> Option<()> {
+        let mut change = state.proposed.iter().nth(position)?.clone();
+        state.proposed.remove(&change);
+        match &mut change {
+            Change::Queue(Command::Expire { renewals, .. }) if self.has(Mutant::ExpiryIgnoresRenewals) => {
+                *renewals = u64::MAX;
+            }
+            Change::Ages(ages) if self.has(Mutant::AgesAreNotCommitted) => ages.clear(),
+            Change::Ages(ages) if self.has(Mutant::AgeIgnoresRenewals) => {
+                for age in ages {
+                    age.renewals = state.renewals(age.lease).unwrap_or(0);
+                }
+            }
+            _ => {}
+        }
+        state.apply(change);
+        Some(())
+    }
+
+    fn disturb(&self, state: &mut State) -> Option<()> {
+        (!state.is_disturbed).then_some(())?;
+        state.is_disturbed = true;
+        let lease = state.table.queues().first(&"".into())?;
+        match self.disturbance {
+            Disturbance::Restart => {
+                state.timers = Timers::default();
+                state.has_lost_time = state.proposed.iter().any(|change| matches!(change, Change::Ages(_)));
+            }
+            Disturbance::Revocation => {
+                state.apply(Change::Revoke { lease, is_forced: self.has(Mutant::RevocationFreesAtOnce) });
+            }
+        }
         Some(())
     }
 }
@@ -105,7 +185,8 @@ impl Model for OneLock {
 
     fn actions(&self, state: &State, actions: &mut Vec<Action>) {
         actions.extend((state.now < END).then_some(Action::Tick));
-        actions.extend((0..state.expiries.len()).map(Action::Expire));
+        actions.extend((0..state.proposed.len()).map(Action::Commit));
+        actions.push(Action::Disturb);
         actions.extend((0..2).flat_map(|id| [Action::Call(id), Action::Enter(id), Action::WriteAndRelease(id)]));
     }
 
@@ -113,23 +194,21 @@ impl Model for OneLock {
         let mut state = state.clone();
         match action {
             Action::Tick => {
-                let passed = if self.0 == Some(Mutant::CountdownStandsStill) { Duration::ZERO } else { TICK };
+                let passed = if self.has(Mutant::CountdownStandsStill) { Duration::ZERO } else { TICK };
                 state.now += TICK;
-                state.countdowns.advance(state.table.leases.iter(), Tick::Passed(passed));
-                state.expiries.extend(state.countdowns.take_expired());
-                state.expiries.sort_unstable();
-                state.expiries.dedup();
+                state.timers.advance(&state.table, passed);
+                let mut due = state.timers.take_due(&state.table);
+                // Without a restart, ages only multiply the states.
+                due.retain(|it| self.disturbance == Disturbance::Restart || !matches!(it, Change::Ages(_)));
+                state.proposed.extend(due);
             }
-            Action::Expire(position) => {
-                let (lease, renewals) = state.expiries.remove(position);
-                let renewals = if self.0 == Some(Mutant::ExpiryIgnoresRenewals) { u64::MAX } else { renewals };
-                state.table.apply(0, Command::Expire { lease, renewals });
-            }
+            Action::Commit(position) => self.commit(&mut state, position)?,
+            Action::Disturb => self.disturb(&mut state)?,
             Action::Call(id) => self.call(&mut state, id)?,
             Action::Enter(id) => {
                 // An outdated copy may show the lease as first even after it has ended.
                 let lease = state.processes[id].lease?;
-                let was_first = state.table.holder(&"".into()).is_none_or(|holder| holder.token() >= lease);
+                let was_first = state.table.queues().first(&"".into()).is_none_or(|first| first >= lease);
                 (was_first && state.now < state.processes[id].deadline && !state.holders.contains(&id)).then_some(())?;
                 state.holders.push(id);
             }
@@ -137,50 +216,67 @@ impl Model for OneLock {
                 let process = &mut state.processes[id];
                 let lease = process.lease.filter(|_| state.holders.contains(&id) && !process.has_written)?;
                 process.has_written = true;
-                if self.0 == Some(Mutant::ResourceIgnoresTokens) || state.writes.iter().all(|write| write.1 <= lease) {
+                if self.has(Mutant::ResourceIgnoresTokens) || state.writes.iter().all(|write| write.1 <= lease) {
                     state.writes.push((id, lease));
                 }
-                state.table.apply(0, Command::Release { lease });
+                state.apply(Change::Queue(Command::Release { lease }));
             }
         }
-        state.countdowns.retain(|lease| state.table.leases.get(lease).is_some());
+        // The worst case for the holder: the leader sees each change at once.
+        state.timers.advance(&state.table, Duration::ZERO);
+        state.proposed = state.proposed.iter().filter(|change| state.is_relevant(change)).cloned().collect();
         Some(state)
     }
 
     fn properties(&self) -> Vec<Property<Self>> {
+        let disturbed = match self.disturbance {
+            Disturbance::Restart => Property::sometimes("the time before a restart counts", |_, it: &State| {
+                it.is_disturbed && it.table.queues().in_order().any(|lease| it.table.age(lease) > Duration::ZERO)
+            }),
+            Disturbance::Revocation => Property::sometimes("a revoked holder blocks a waiter", |_, it: &State| {
+                let mut leases = it.table.queues().in_order();
+                leases.next().is_some_and(|first| !it.table.is_live(first)) && leases.next().is_some()
+            }),
+        };
         vec![
             Property::always(EXCLUSION, |_, it: &State| {
                 it.holders.len() < 2 || it.processes.iter().any(|one| one.has_written || one.deadline <= it.now)
             }),
             Property::always(FENCING, |_, it: &State| it.writes.len() < 2 || it.writes[0].0 == it.holders[0]),
             Property::always(EXPIRY, |_, it: &State| {
-                let late = it.processes.iter().filter(|one| one.last_applied.is_some_and(|time| time + TTL < it.now));
-                let mut leases = late.filter_map(|one| Some((one.lease?, it.table.leases.get(one.lease?)?.renewals)));
-                leases.all(|lease| it.expiries.contains(&lease))
+                let late = it.processes.iter().filter(|one| one.last_applied.is_some_and(|time| time + TTL <= it.now));
+                let mut leases = late.filter_map(|one| Some((one.lease?, it.renewals(one.lease?)?)));
+                it.has_lost_time || leases.all(|(lease, renewals)| it.is_expiring(lease, renewals))
             }),
             Property::sometimes("the write of a paused holder is rejected", |_, it: &State| {
                 it.processes.iter().all(|one| one.has_written) && it.writes.len() == 1
             }),
             Property::sometimes("a renewal overtakes an expiry", |_, it: &State| {
-                it.table.leases.iter().any(|(id, lease)| lease.renewals > 0 && it.expiries.contains(&(id, 0)))
+                it.table.queues().leases().iter().any(|(id, lease)| lease.renewals > 0 && it.is_expiring(id, 0))
             }),
+            disturbed,
         ]
     }
 }
 
 #[test]
-fn a_lock_is_safe_with_a_paused_holder() {
-    check_model(&OneLock(None)).verified();
+fn a_lock_is_safe_with_a_paused_holder_and_a_restart_or_a_revocation() {
+    for disturbance in [Disturbance::Restart, Disturbance::Revocation] {
+        check_model(&OneLock { disturbance, mutant: None }).verified();
+    }
 }
 
 #[test]
 fn mutants_are_caught() {
-    for (mutant, property) in [
-        (Mutant::DeadlineCountsFromResponse, EXCLUSION),
-        (Mutant::ExpiryIgnoresRenewals, EXCLUSION),
-        (Mutant::ResourceIgnoresTokens, FENCING),
-        (Mutant::CountdownStandsStill, EXPIRY),
+    for (mutant, disturbance, property) in [
+        (Mutant::DeadlineCountsFromResponse, Disturbance::Revocation, EXCLUSION),
+        (Mutant::ExpiryIgnoresRenewals, Disturbance::Revocation, EXCLUSION),
+        (Mutant::ResourceIgnoresTokens, Disturbance::Revocation, FENCING),
+        (Mutant::CountdownStandsStill, Disturbance::Revocation, EXPIRY),
+        (Mutant::RevocationFreesAtOnce, Disturbance::Revocation, EXCLUSION),
+        (Mutant::AgesAreNotCommitted, Disturbance::Restart, EXPIRY),
+        (Mutant::AgeIgnoresRenewals, Disturbance::Restart, EXCLUSION),
     ] {
-        check_model(&OneLock(Some(mutant))).violated(property);
+        check_model(&OneLock { disturbance, mutant: Some(mutant) }).violated(property);
     }
 }

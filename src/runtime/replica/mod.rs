@@ -103,12 +103,13 @@
 //! snapshot transfer, is tested in `runtime::scenario` and on real nodes, and is not model-checked.
 
 // Each group depends only on `error`, `limits` and the groups before it in this order: values, storage, machine,
-// members, versions, log, shared, applier, driver, calls, start, testing.
+// members, versions, log, shared, applier, driver, calls, locks, start, testing.
 mod applier;
 mod calls;
 mod driver;
 mod error;
 mod limits;
+pub(super) mod locks;
 mod log;
 mod machine;
 mod members;

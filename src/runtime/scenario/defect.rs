@@ -4,10 +4,6 @@
 pub(super) enum Defect {
     /// Every replacement uses up one of 64 IDs.
     IdsRunOut,
-    /// A restored cluster hands out tokens again that the old one has used.
-    TokensRepeat,
-    /// A dead holder keeps its lock while the replicas restart in turn.
-    LockOutlivesRestarts,
     /// A CRDT replica with another initial value is admitted, and never converges.
     OtherInitialValue,
 }

@@ -187,9 +187,6 @@ impl Plan {
         let kinds = weighted(WEIGHTED_EXERCISES);
         let mut exercises = Vec::from_iter((0..EXERCISES).map(|_| Step::draw(Duration::ZERO, &kinds, &mut random)));
         if let Some(defect) = defect {
-            if defect == Defect::TokensRepeat {
-                exercises[0].kind = Exercise::Restore;
-            }
             exercises[1].kind = Exercise::Expose(defect);
         }
         Plan { steps, exercises }

@@ -94,6 +94,7 @@ impl<A: Application> Thread<A> {
     pub fn run(mut self) -> Result<(), Error> {
         spool::remove_leftovers(&self.shared.directory);
         self.follow_runtime();
+        self.publish_locks();
         self.repair()?;
         loop {
             let version = self.machine.journal().map_or(self.shared.upgrades.version(), |journal| journal.version);

@@ -34,7 +34,7 @@ impl<C, O> Replica<C, O> {
         let export = Arc::new(Export { encoding, has_begun, time: 0.into(), chunk });
         let (index, _) = self.call(Action::Read(Task::Export(export.clone()))).await?;
         let (version, types) = self.shared.formats.last_key_value().expect("a program has a format");
-        let (id, log_index) = (env::random(), self.shared.status.borrow().last_log_index);
+        let (id, log_index) = (env::random(), lock(&self.shared.figures).last_log_index);
         let time = export.time.load(Relaxed);
         let provenance = Provenance { id, log_index, types: types.clone(), time: (time > 0).then_some(time) };
         let header = Header::with_layout(*version, Layout::at(time, encoding), index, Some(provenance));

@@ -1,7 +1,6 @@
 //! The application's handle to a replica.
 
 use crate::quorum::ProcessSet;
-use crate::runtime::env::{Spawner, simulated::Process};
 use crate::runtime::node;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::engine::Engine;
@@ -226,14 +225,6 @@ impl<C, O> Replica<C, O> {
     /// Waits until the replica has stopped, and returns the reason.
     pub async fn stopped(&self) -> Error {
         self.shared.stopped().await
-    }
-
-    /// Returns a spawner for tasks that crash with this replica in a simulation.
-    pub(in crate::runtime) fn spawner(&self) -> Spawner {
-        self.shared
-            .process
-            .as_ref()
-            .map_or_else(Spawner::current, |process| Spawner::Simulated(Process::clone(process)))
     }
 
     /// Fails if the replica can no longer store anything.

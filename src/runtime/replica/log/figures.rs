@@ -5,6 +5,10 @@ use crate::consensus::replicated_log::DurableOf;
 use serde::Serialize;
 use stateright::actor::Id;
 
+/// The log indices that a restored or recovered cluster skips, which are more than any cluster uses. The ID of a session
+/// is a log index, and the old cluster may have opened more sessions than the new one knows of.
+pub(crate) const SKIPPED: u64 = 1 << 40;
+
 /// The role of a replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -37,6 +41,11 @@ pub(crate) struct Figures {
 }
 
 impl Figures {
+    /// Returns the number of restores and recoveries that have led to this cluster, unless the log is still empty.
+    pub fn restores(&self) -> u64 {
+        self.last_log_index / SKIPPED
+    }
+
     pub fn set(&mut self, role: Role, durable: &DurableOf<StandIn>, commit: u64, machine: &StandIn) {
         self.role = role;
         self.term = durable.ballot.term;

@@ -96,6 +96,8 @@ pub(crate) trait Application: Send + 'static {
 pub(crate) struct Declared {
     pub uses_context: bool,
     pub keeps_outputs: bool,
+    /// Whether it is that of a [standalone](super::locks::standalone) cluster of locks.
+    pub has_only_locks: bool,
 }
 
 /// What a committed command has done.
@@ -106,6 +108,8 @@ pub(crate) enum Effect<O> {
     Repeated(Name),
     /// Its key is new, and its proposer has found no room for it.
     KeysFull,
+    /// It was an operation on the locks.
+    Lock,
 }
 
 /// A committed command.

@@ -13,8 +13,7 @@ pub struct Context<'a> {
     version: u32,
     time: SystemTime,
     /// `None` for a machine on disk, and in tests.
-    #[expect(dead_code)]
-    runtime: Option<&'a RuntimeState>,
+    pub(super) runtime: Option<&'a RuntimeState>,
     /// Set by the default `apply_with`, so it stays `false` exactly if the machine has its own.
     is_ignored: Cell<bool>,
 }

@@ -115,7 +115,7 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
     }
 
     fn declared(&self) -> Declared {
-        Declared { uses_context: M::USES_CONTEXT, keeps_outputs: false }
+        Declared { uses_context: M::USES_CONTEXT, keeps_outputs: false, has_only_locks: false }
     }
 
     fn applied(&self) -> Result<u64, MachineError> {

@@ -3,6 +3,7 @@
 use super::application::{Application, Declared, Effect, Invocation};
 use super::context::Context;
 use super::keys::Name;
+use super::locks::queues::Queues;
 use super::output_codec::OutputCodec;
 use super::runtime_state::RuntimeState;
 use crate::runtime::Encoding;
@@ -139,7 +140,8 @@ impl<S: State> Application for Journaled<S> {
     }
 
     fn declared(&self) -> Declared {
-        Declared { uses_context: S::USES_CONTEXT, keeps_outputs: S::OUTPUTS.keeps_outputs() }
+        let has_only_locks = self.whole.state.value().is::<Queues>();
+        Declared { uses_context: S::USES_CONTEXT, keeps_outputs: S::OUTPUTS.keeps_outputs(), has_only_locks }
     }
 
     fn runtime(&self) -> Option<&RuntimeState> {

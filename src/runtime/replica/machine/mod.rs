@@ -9,6 +9,7 @@ pub mod context;
 pub mod disk;
 pub mod journaled;
 pub mod keys;
+pub mod locks;
 pub mod memory;
 pub mod output_codec;
 pub mod runtime_state;

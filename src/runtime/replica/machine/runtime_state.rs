@@ -7,6 +7,7 @@ use super::application::{Effect, Invocation};
 use super::context::Context;
 use super::journaled::State;
 use super::keys::{self, Keys, Name, Record};
+use super::locks::{standalone, table::Table};
 use crate::runtime::codec::Digest;
 use crate::runtime::env::Tunable;
 use crate::runtime::replica::error::MachineError;
@@ -25,6 +26,7 @@ pub(crate) struct RuntimeState {
     /// The time of the last command, in milliseconds since the Unix epoch. It is 0 until the first envelope.
     pub time: u64,
     pub keys: Keys,
+    pub locks: Table,
 }
 
 /// Its encoding is postcard, so variants may only be appended.
@@ -33,6 +35,7 @@ enum Part {
     Time(u64),
     /// Records, and the version of the program that has encoded their outputs.
     Keys(u32, Vec<(Name, Record)>),
+    Locks(Table),
 }
 
 impl RuntimeState {
@@ -60,6 +63,13 @@ impl RuntimeState {
             }
             Request::Session { session, retention_millis } => {
                 self.run_and_keep(machine, invocation, Name::Session(session), retention_millis)
+            }
+            Request::Lock(ref operation) => {
+                if !self.locks.is_used() {
+                    self.locks = standalone::in_effect(&self.locks, machine.value());
+                }
+                self.locks.apply(invocation.index, self.time, operation.clone());
+                Ok(Effect::Lock)
             }
         }
     }
@@ -97,6 +107,9 @@ impl RuntimeState {
         if let Some(checksum) = self.checksum() {
             digest.insert(RUNTIME.into(), Digest::from_number(checksum));
         }
+        if self.locks.is_used() {
+            digest.insert(u64::from(RUNTIME) + 1, Digest::of(&self.locks).expect("it is plain data"));
+        }
     }
 
     /// Returns the parts of a snapshot that a program of this version takes.
@@ -105,6 +118,9 @@ impl RuntimeState {
             return Vec::new();
         }
         let mut parts = vec![Part::Time(self.time).encode()];
+        if self.locks.is_used() {
+            parts.push(Part::Locks(self.locks.clone()).encode());
+        }
         let mut records = Vec::new();
         let mut bytes = 0;
         for (name, record) in self.keys.iter() {
@@ -130,6 +146,7 @@ impl RuntimeState {
         while let Some(part) = parts.next_if(|part| part.as_ref().is_ok_and(|part| is_of_runtime(part))) {
             match Part::decode(&part?)? {
                 Part::Time(time) => state.time = time,
+                Part::Locks(locks) => state.locks = locks,
                 Part::Keys(version, records) => {
                     for (name, record) in records {
                         state.keys.insert(name, converted(record, version, upgrades));

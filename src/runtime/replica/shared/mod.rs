@@ -5,6 +5,7 @@
 
 pub mod applied;
 pub mod call;
+pub mod locks;
 mod progress;
 pub mod retention;
 pub mod status;
@@ -15,6 +16,7 @@ use super::*;
 
 use applied::Subscribers;
 use call::{Action, Call, Reply};
+use locks::LockView;
 use progress::Progress;
 use status::{Reporter, Status};
 
@@ -114,6 +116,7 @@ pub(crate) struct Shared {
     /// The reason why the replica has stopped, once it has.
     pub end: watch::Receiver<Option<Error>>,
     pub progress: Progress,
+    pub locks: LockView,
     /// The last noted obstacle, with the time of the note.
     obstacle: Mutex<Option<(Instant, String)>>,
 }
@@ -198,6 +201,7 @@ impl Shared {
             is_saving: AtomicBool::new(false),
             end: end.subscribe(),
             progress: Progress::new(),
+            locks: LockView::new(),
             obstacle: Mutex::new(None),
         };
         let status = Reporter::new(status, &settings.cluster, shared.id);

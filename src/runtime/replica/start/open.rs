@@ -14,6 +14,7 @@ use crate::runtime::replica::calls::handle::{Inputs, Replica};
 use crate::runtime::replica::calls::replicated::Replicated;
 use crate::runtime::replica::driver::Driver;
 use crate::runtime::replica::error::{Error, catch_panic};
+use crate::runtime::replica::locks::monitor;
 use crate::runtime::replica::log::actor::{Body, Indication, Readiness, Request, State, Wire, Wrapper};
 use crate::runtime::replica::log::engine::{Consensus, Engine, View};
 use crate::runtime::replica::log::promises;
@@ -125,6 +126,9 @@ async fn start_tasks<A: Application>(
     let (sender, inputs) = mpsc::unbounded_channel();
     let applier = Applier::start(machine, shared.clone(), sender.clone());
     env::spawn(Driver::new(node, shared.clone(), applier, readiness, senders, program).run(inputs));
+    if !A::IS_ON_DISK {
+        monitor::start(sender.clone(), shared.clone());
+    }
     let (inputs, watched) = (Arc::new(Inputs(sender.clone())), shared.clone());
     shared.members.set_join_handler(Arc::new(join::Server(Arc::downgrade(&inputs), Arc::downgrade(&shared))));
     if given.replaces_lost {

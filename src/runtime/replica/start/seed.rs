@@ -10,6 +10,7 @@ use crate::runtime::host::{Members, Site};
 use crate::runtime::replica::calls::handle::Replica;
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::log::engine::{Consensus, founding};
+use crate::runtime::replica::log::figures::SKIPPED;
 use crate::runtime::replica::log::stand_in::StandIn;
 use crate::runtime::replica::machine::application::{self, Application};
 use crate::runtime::replica::members::roster::Roster;
@@ -26,10 +27,6 @@ use std::sync::Arc;
 
 /// The field of the member record with the [`Recovery`].
 const RECOVERY: &str = "recovery";
-
-/// The log indices that a new cluster skips. The ID of a session is a log index, and the old cluster may have opened
-/// more sessions than the new one knows of.
-const SKIPPED: u64 = 1 << 40;
 
 /// The state with which a new cluster begins.
 #[derive(Clone, Debug)]

@@ -202,6 +202,7 @@ impl<A: Application> Observed<A> {
             Effect::Applied(output) => A::clone_output(&output).is_some(),
             Effect::Repeated(name) => return Ok(Effect::Repeated(name)),
             Effect::KeysFull => return Ok(Effect::KeysFull),
+            Effect::Lock => return Ok(Effect::Lock),
         };
         let stamp = invocation.envelope.map_or(0, |envelope| envelope.time);
         let time = self.machine.runtime().map_or(stamp, |runtime| runtime.time);
@@ -241,9 +242,13 @@ impl<A: Application> Application for Observed<A> {
     }
 
     fn declared(&self) -> Declared {
-        let Declared { uses_context, keeps_outputs } = self.machine.declared();
+        let Declared { uses_context, keeps_outputs, has_only_locks } = self.machine.declared();
         let uses_envelopes = self.observer.uses_envelopes;
-        Declared { uses_context: uses_context || uses_envelopes, keeps_outputs: keeps_outputs && uses_envelopes }
+        Declared {
+            uses_context: uses_context || uses_envelopes,
+            keeps_outputs: keeps_outputs && uses_envelopes,
+            has_only_locks,
+        }
     }
 
     fn runtime(&self) -> Option<&RuntimeState> {

@@ -4,6 +4,7 @@
 //! application that needs none.
 
 use super::encoding::{Blob, RUNTIME};
+use super::lock::Operation;
 use super::tag::Tag;
 use crate::runtime::Encoding;
 use crate::runtime::replica::error::MachineError;
@@ -26,6 +27,8 @@ pub(crate) enum Request {
     Keyed { key: Blob, retention_millis: u64, has_room: bool },
     /// Applies the command, and keeps its output in place of the session's last one.
     Session { session: u64, retention_millis: u64 },
+    /// Changes the locks. It has no command.
+    Lock(Operation),
 }
 
 impl Envelope {
@@ -47,6 +50,7 @@ impl Envelope {
     pub fn weight(&self) -> u64 {
         match &self.request {
             Request::Keyed { key, .. } => key.bytes().len() as u64,
+            Request::Lock(operation) => operation.weight(),
             Request::Plain | Request::Session { .. } => 0,
         }
     }

@@ -1,10 +1,12 @@
 //! The workload and the oracle of locks: a lock has one holder at a time, who learns first, and its tokens grow.
 
-use super::Holders;
+use super::data::Verdict;
+use super::{Handle, Holders};
 use crate::runtime::env::lock;
-use crate::runtime::lock::{LeaseGuard, Locks};
+use crate::runtime::lock::{LeaseGuard, LeaseInfo, LeaseState, Locks};
 use crate::runtime::scenario::cluster::Cluster;
 use crate::runtime::scenario::run::DRIFT_PERCENT;
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 use tokio::time::{Instant, sleep_until, timeout, timeout_at};
@@ -21,6 +23,13 @@ pub(super) struct Tenure {
     holder: Weak<Holder>,
 }
 
+/// What the operator has done to a lease.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Revocation {
+    is_forced: bool,
+    is_acknowledged: bool,
+}
+
 pub(super) struct Holder {
     guard: LeaseGuard,
     lease: Duration,
@@ -28,6 +37,10 @@ pub(super) struct Holder {
 }
 
 impl Holder {
+    pub fn token(&self) -> u64 {
+        self.guard.token()
+    }
+
     pub fn is_held(&self) -> bool {
         self.guard.is_held()
     }
@@ -37,6 +50,20 @@ impl Holder {
         if timeout_at(end, self.guard.lost()).await.is_ok() {
             self.lost_at.get_or_init(Instant::now);
             sleep_until(end).await;
+        }
+    }
+
+    /// Like [`keep_until`](Self::keep_until), until the work is done.
+    async fn keep_during(&self, work: impl Future<Output = ()>) {
+        let watch = async {
+            self.guard.lost().await;
+            self.lost_at.get_or_init(Instant::now);
+            std::future::pending().await
+        };
+        tokio::select! {
+            biased;
+            () = watch => {}
+            () = work => {}
         }
     }
 
@@ -53,18 +80,24 @@ impl Cluster<Holders> {
         let run = &self.run;
         let name = NAMES[run.world.below(4).saturating_sub(1)];
         let lease = Duration::from_secs([1, 3, 3, 6][run.world.below(4)]);
-        let holder = match run.world.below(8) {
+        let holder = match run.world.below(10) {
             0 => return self.read_holder(&locks, name).await,
             1 => return self.await_next_holder(&locks, name).await,
-            2 => {
-                let guard = timeout(run.deadline(), locks.clone().lease(lease).try_acquire(name)).await;
-                guard.ok().and_then(Result::ok).flatten().and_then(|guard| self.on_guard(id, name, "", lease, guard))
+            2 | 3 => return self.list_and_revoke(&locks, name).await,
+            4 => {
+                let attempt = async {
+                    self.set_floor(&locks).await?;
+                    locks.locks.clone().lease(lease).try_acquire(name).await.ok()?
+                };
+                let guard = timeout(run.deadline(), attempt).await.ok().flatten();
+                guard.and_then(|guard| self.on_guard(id, &locks, name, "", lease, guard))
             }
             _ => self.campaign(id, &locks, name, lease, run.deadline()).await,
         };
         let Some(holder) = holder else { return };
         let longest = if run.one_in(3) { 3 * lease } else { lease / 3 };
         holder.keep_until(Instant::now() + run.world.up_to(longest)).await;
+        holder.keep_during(self.write(name, &holder)).await;
         if holder.lost_at.get().is_some() && holder.is_held() {
             run.fail(format!("a lost lock is held again: {name}"));
         }
@@ -82,8 +115,12 @@ impl Cluster<Holders> {
         limit: Duration,
     ) -> Option<Arc<Holder>> {
         let value = self.run.next_number().to_string();
-        let guard = timeout(limit, locks.clone().lease(lease).campaign(name, &value)).await.ok()?.ok()?;
-        self.on_guard(id, name, &value, lease, guard)
+        let campaign = async {
+            self.set_floor(locks).await?;
+            locks.clone().lease(lease).campaign(name, &value).await.ok()
+        };
+        let guard = timeout(limit, campaign).await.ok()??;
+        self.on_guard(id, locks, name, &value, lease, guard)
     }
 
     pub(super) async fn take_and_release(
@@ -94,18 +131,47 @@ impl Cluster<Holders> {
         limit: Duration,
     ) -> Result<(), String> {
         let lease = Duration::from_secs(10);
-        let guard = timeout(limit, locks.clone().lease(lease).acquire(name)).await.ok().and_then(Result::ok);
-        let holder = guard.and_then(|guard| self.on_guard(id, name, "", lease, guard));
+        let acquire = async {
+            self.set_floor(locks).await?;
+            locks.clone().lease(lease).acquire(name).await.ok()
+        };
+        let guard = timeout(limit, acquire).await.ok().flatten();
+        let holder = guard.and_then(|guard| self.on_guard(id, locks, name, "", lease, guard));
         holder.ok_or(format!("{} does not get the lock {name:?}", self.name(id)))?.release().await;
         Ok(())
     }
 
+    async fn set_floor(&self, locks: &Locks) -> Option<()> {
+        if self.service.needs_floor.load(Relaxed) {
+            locks.set_token_floor(self.service.floor).await.ok()?;
+            self.service.needs_floor.store(false, Relaxed);
+        }
+        Some(())
+    }
+
+    fn revocation(&self, token: u64) -> Option<Revocation> {
+        lock(&self.service.revocations).get(&token).copied()
+    }
+
+    fn is_forced_out(&self, token: u64) -> bool {
+        self.revocation(token).is_some_and(|revocation| revocation.is_forced)
+    }
+
     /// Checks a new guard against the last holder of its lock.
-    fn on_guard(&self, id: usize, name: &str, value: &str, lease: Duration, guard: LeaseGuard) -> Option<Arc<Holder>> {
-        if !guard.is_held() {
+    fn on_guard(
+        &self,
+        id: usize,
+        locks: &Locks,
+        name: &str,
+        value: &str,
+        lease: Duration,
+        guard: LeaseGuard,
+    ) -> Option<Arc<Holder>> {
+        let token = guard.token();
+        // A replica that has yet to learn of a forced revocation may hand out a guard after its successor's.
+        if !guard.is_held() || self.is_forced_out(token) {
             return None;
         }
-        let token = guard.token();
         let holder = Arc::new(Holder { guard, lease, lost_at: OnceLock::new() });
         let tenure = Tenure { token, value: value.into(), holder: Arc::downgrade(&holder) };
         let last = lock(&self.service.tenures).insert(name.into(), tenure);
@@ -113,7 +179,7 @@ impl Cluster<Holders> {
         if token <= last_token {
             self.run.fail(format!("a token has not grown: {token} follows {last_token}"));
         }
-        if let Some(last) = last.and_then(|last| last.holder.upgrade()) {
+        if let Some(last) = last.and_then(|last| last.holder.upgrade()).filter(|_| !self.is_forced_out(last_token)) {
             // The holder gives up after nine tenths of the lease, and the fastest clock counts the whole lease.
             let margin = last.lease * 100 / (100 + DRIFT_PERCENT.get()) - last.lease * 9 / 10;
             let warned = last.lost_at.get().map_or(Duration::ZERO, Instant::elapsed);
@@ -123,8 +189,52 @@ impl Cluster<Holders> {
                 self.run.fail(format!("a holder learned too late: {warned:?} before the next, not {margin:?}"));
             }
         }
-        self.note_acknowledgment(id, token);
+        // The status may be older than the guard, but the lease has at least the first index.
+        let index = locks.replica().status().borrow().applied_index.max(1);
+        self.service.seen.fetch_max(index, Relaxed);
+        self.note_acknowledgment(id, index);
         Some(holder)
+    }
+
+    /// Sends a token to the state machine, through any replica. It must be accepted exactly while it is current.
+    async fn write(&self, name: &str, holder: &Holder) {
+        let Some((_, Handle { data: Some(data), .. })) = self.pick() else { return };
+        let token = holder.token();
+        let has_successor = lock(&self.service.tenures).get(name).is_some_and(|last| last.token > token);
+        let is_stale = has_successor || self.revocation(token).is_some_and(|it| it.is_acknowledged);
+        let Ok(Ok(verdict)) = timeout(self.run.deadline(), data.propose((name.into(), token))).await else { return };
+        let is_current = holder.is_held() && self.revocation(token).is_none();
+        let is_right = match verdict {
+            Verdict::Accepted => !is_stale,
+            Verdict::Rejected => !is_current,
+            Verdict::OutOfOrder => false,
+        };
+        if !is_right {
+            self.run.fail(format!("the machine misjudges a token: {token} of {name:?} is {verdict:?}"));
+        }
+    }
+
+    /// The list must show a current holder first. Sometimes one of the leases is then revoked.
+    async fn list_and_revoke(&self, locks: &Locks, name: &str) {
+        let run = &self.run;
+        let last = lock(&self.service.tenures).get(name).map(|it| it.holder.clone());
+        let Ok(Ok(mut queue)) = timeout(run.deadline(), locks.list()).await else { return };
+        queue.retain(|lease| lease.name() == name);
+        let holder = last.and_then(|last| last.upgrade()).filter(|holder| holder.is_held());
+        let current = holder.map(|holder| holder.token()).filter(|token| self.revocation(*token).is_none());
+        let holding = queue.first().filter(|first| first.state() == LeaseState::Holding).map(LeaseInfo::token);
+        let others_wait = queue.iter().skip(1).all(|lease| lease.state() == LeaseState::Waiting);
+        if current.is_some() && holding != current || !others_wait || !queue.is_sorted_by_key(LeaseInfo::token) {
+            run.fail(format!("a list is wrong: {queue:?} while the holder is {current:?}"));
+        }
+        let Some(token) = run.pick(&queue).filter(|_| run.one_in(2)).map(|lease| lease.token()) else { return };
+        let is_forced = run.one_in(3);
+        lock(&self.service.revocations).entry(token).or_default().is_forced |= is_forced;
+        let revoke =
+            async { if is_forced { locks.revoke_now(name, token).await } else { locks.revoke(name, token).await } };
+        if let Ok(Ok(_)) = timeout(run.deadline(), revoke).await {
+            lock(&self.service.revocations).entry(token).or_default().is_acknowledged = true;
+        }
     }
 
     /// The read is linearizable: it shows no earlier holder than the last, and that one for as long as it holds.
@@ -132,7 +242,8 @@ impl Cluster<Holders> {
         let last = lock(&self.service.tenures).get(name).map(|it| (it.token, it.value.clone(), it.holder.clone()));
         let Ok(Ok(read)) = timeout(self.run.deadline(), locks.holder(name)).await else { return };
         let Some((token, value, holder)) = last else { return };
-        let is_right = match holder.upgrade().is_some_and(|holder| holder.is_held()) {
+        let is_current = holder.upgrade().is_some_and(|holder| holder.is_held()) && self.revocation(token).is_none();
+        let is_right = match is_current {
             true => read.as_ref().is_some_and(|read| read.token() == token && read.value() == value),
             false => read.as_ref().is_none_or(|read| read.token() >= token),
         };

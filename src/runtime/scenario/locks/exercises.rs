@@ -2,7 +2,6 @@
 
 use super::Holders;
 use super::clients::Holder;
-use crate::runtime::scenario::defect::Defect;
 use crate::runtime::scenario::member::Member;
 use crate::runtime::scenario::operator::Target;
 use crate::runtime::scenario::plan::Impairment;
@@ -21,23 +20,23 @@ const COMMITS: Duration = Duration::from_millis(1500);
 const ELECTION: Duration = Duration::from_secs(10);
 
 impl Target<Holders> {
-    pub(super) async fn exercise_locks(&mut self, defect: Option<Defect>) {
+    pub(super) async fn exercise_locks(&mut self) {
         let members = self.cluster.those(Member::is_healthy);
         self.id = self.pick(&members);
         let name = format!("exercise {}", self.cluster.run.next_number());
         let others = Vec::from_iter(members.iter().copied().filter(|id| *id != self.id));
-        match (defect, self.random.below(8)) {
-            (Some(Defect::LockOutlivesRestarts), _) if members.len() >= 3 => {
-                self.outlive_restarts(&name, members).await
-            }
-            (None, 0..4) if members.len() >= 3 => self.lose_holder(&name, &others).await,
-            (None, 0..6) => self.queue_up(&name, &members).await,
-            _ => self.exercise_deployment(defect).await,
+        match self.random.below(10) {
+            0..4 if members.len() >= 3 => self.lose_holder(&name, &others).await,
+            4 if members.len() >= 3 => self.outlive_restarts(&name, &members).await,
+            0..7 => self.queue_up(&name, &members).await,
+            7 => self.revoke_holder(&name, &members).await,
+            _ => self.exercise_deployment(None).await,
         }
     }
 
     async fn acquire(&self, name: &str, lease: Duration, limit: Duration) -> Option<Arc<Holder>> {
-        self.cluster.campaign(self.id, &self.handle()?, name, lease, limit).await
+        let handle = self.handle()?;
+        self.cluster.campaign(self.id, &handle, name, lease, limit).await
     }
 
     /// The lock passes on one lease after its holder has failed.
@@ -100,16 +99,44 @@ impl Target<Holders> {
         }
     }
 
-    async fn outlive_restarts(&mut self, name: &str, members: Vec<usize>) {
-        let lease = Duration::from_secs(120);
+    /// A revoked holder learns of that at once. It blocks the lock for at most a lease, even if it keeps its guard.
+    async fn revoke_holder(&mut self, name: &str, members: &[usize]) {
+        let cluster = self.cluster.clone();
+        let Some(holder) = self.acquire(name, LEASE, ELECTION).await else { return };
+        let operator = self.pick(members);
+        let operator = self.on(operator);
+        let Some(locks) = operator.handle() else { return };
+        self.note("revoke the lock of");
+        if !matches!(locks.revoke(name, holder.token()).await, Ok(true)) {
+            return cluster.run.fail("a healthy cluster does not revoke a lock".into());
+        }
+        holder.keep_until(Instant::now() + COMMITS).await;
+        if holder.is_held() {
+            return cluster.run.fail("a revoked holder has not lost its lock".into());
+        }
+        if operator.acquire(name, LEASE, LEASE + COMMITS).await.is_none() {
+            cluster.run.fail("a revoked holder blocks its lock for more than a lease".into());
+        }
+    }
+
+    /// A dead holder loses its lock although the replicas restart in turn, or are replaced in turn.
+    async fn outlive_restarts(&mut self, name: &str, members: &[usize]) {
+        let lease = Duration::from_secs(60);
         let Some(_holder) = self.acquire(name, lease, ELECTION).await else { return };
+        let end = Instant::now() + 2 * lease;
         self.kill();
-        for id in members.iter().cycle().take(20) {
-            sleep(lease / 2 / members.len() as u32).await;
-            self.on(*id).restart().await;
+        self.must_recover("a crash").await;
+        let replaces = self.cluster.service.is_orchestrated() && self.one_in(2);
+        for id in members.iter().cycle().take_while(|_| Instant::now() < end) {
+            sleep(lease / 3 / members.len() as u32).await;
+            if replaces {
+                self.on(*id).wipe();
+            } else {
+                self.on(*id).restart().await;
+            }
             self.must_recover("a restart").await;
         }
-        if self.acquire(name, LEASE, COMMITS).await.is_none() {
+        if self.acquire(name, LEASE, ELECTION).await.is_none() {
             self.cluster.run.fail("a failed holder keeps its lock: while the replicas restart in turn".into());
         }
     }

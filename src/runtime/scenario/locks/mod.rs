@@ -1,6 +1,7 @@
-//! The service of [`Locks`].
+//! The service of [`Locks`], alone or beside data.
 
 mod clients;
+mod data;
 mod exercises;
 
 use super::cluster::Cluster;
@@ -13,29 +14,65 @@ use super::service::{Exit, Service};
 use crate::runtime::Config;
 use crate::runtime::env::lock;
 use crate::runtime::lock::Locks;
-use crate::runtime::replica::{self, Engine, Error, Replica};
-use clients::Tenure;
+use crate::runtime::replica::{self, Engine, Error, Replica, Replicated};
+use clients::{Revocation, Tenure};
+use data::Writes;
 use std::collections::BTreeMap;
 use std::fmt;
+use std::ops::Deref;
 use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
 pub(super) struct Holders {
     deployment: Deployment,
+    /// Whether the locks are on the log of a state machine.
+    has_data: bool,
     /// The token that all of this cluster's must exceed.
     floor: u64,
+    /// Whether the floor must still be set, before any lock is taken.
+    needs_floor: AtomicBool,
+    /// Whether the last backup began after this cluster had granted a lock.
+    is_backup_after_grant: AtomicBool,
+    /// The highest index that a holder's replica had applied.
+    seen: AtomicU64,
     /// The last holder of each lock.
     tenures: Mutex<BTreeMap<String, Tenure>>,
+    /// The revocations that were attempted, by token.
+    revocations: Mutex<BTreeMap<u64, Revocation>>,
+}
+
+#[derive(Clone)]
+pub(super) struct Handle {
+    locks: Locks,
+    data: Option<Replicated<Writes>>,
+}
+
+impl Deref for Handle {
+    type Target = Locks;
+
+    fn deref(&self) -> &Locks {
+        &self.locks
+    }
 }
 
 impl Holders {
     pub fn new(run: &Run) -> Self {
         let founders = [2, 3, 3, 3, 3, 5][run.world.below(6)];
-        Self::of(Deployment::new(run, founders), 0)
+        Self::of(Deployment::new(run, founders), run.one_in(2))
     }
 
-    fn of(deployment: Deployment, floor: u64) -> Self {
-        Holders { deployment, floor, tenures: Mutex::default() }
+    fn of(deployment: Deployment, has_data: bool) -> Self {
+        Holders {
+            deployment,
+            has_data,
+            floor: 0,
+            needs_floor: false.into(),
+            is_backup_after_grant: false.into(),
+            seen: 0.into(),
+            tenures: Mutex::default(),
+            revocations: Mutex::default(),
+        }
     }
 }
 
@@ -44,28 +81,27 @@ impl OnReplicas for Holders {
         &self.deployment
     }
 
-    fn replica(locks: &Locks) -> &Replica<impl Send + use<>, impl Send + use<>> {
+    fn replica(locks: &Handle) -> &Replica<impl Send + use<>, impl Send + use<>> {
         locks.replica()
     }
 
-    /// A token is the index of a command.
     fn seen(&self) -> u64 {
-        lock(&self.tenures).values().map(|tenure| tenure.token).fold(self.floor, u64::max)
+        self.seen.load(Relaxed)
     }
 
-    async fn catch_up(locks: &Locks) -> Result<(), Error> {
+    async fn catch_up(locks: &Handle) -> Result<(), Error> {
         locks.holder("").await.map(drop)
     }
 }
 
 impl Service for Holders {
-    type Handle = Locks;
+    type Handle = Handle;
 
     const RECORD: &str = replica::RECORD;
     const ADDRESSES: Option<usize> = None;
     const MIN_MEMBERS: usize = 2;
     const BURST_CALLS: u64 = 64;
-    const DEFECTS: &[Defect] = &[Defect::TokensRepeat, Defect::LockOutlivesRestarts];
+    const DEFECTS: &[Defect] = &[];
 
     fn founders(&self) -> usize {
         self.deployment.founders
@@ -87,30 +123,52 @@ impl Service for Holders {
         cluster.tolerates_loss_of(id)
     }
 
-    fn is_leader(locks: &Locks) -> bool {
+    fn is_leader(locks: &Handle) -> bool {
         locks.replica().leader() == Some(locks.replica().id())
     }
 
     fn unrelated(&self) -> Self {
-        Self::of(self.deployment.with(self.founders().max(2), Origin::Empty), 0)
+        Self::of(self.deployment.with(self.founders().max(2), Origin::Empty), self.has_data)
     }
 
+    /// The machines' dates differ by minutes, so the new cluster's may be the earlier one. The cluster notices that if
+    /// its state has a token of the old one. Otherwise the operator sets a floor, as the manual says.
     fn successor(cluster: &Cluster<Self>) -> Option<Self> {
+        let service = &cluster.service;
         let successor = cluster.plan_successor();
-        let has_data = !matches!(successor.deployment.origin, Origin::Empty);
-        let keeps_tokens = has_data && cluster.run.exposes(Defect::TokensRepeat);
-        Some(Self::of(successor.deployment, if keeps_tokens { cluster.service.seen() } else { successor.index }))
+        let has_token = match successor.deployment.origin {
+            Origin::Empty => false,
+            Origin::Backup(_) => service.is_backup_after_grant.load(Relaxed),
+            Origin::Survivor(_) => successor.index > 0,
+        };
+        Some(Holders {
+            floor: lock(&service.tenures).values().map(|tenure| tenure.token).fold(service.floor, u64::max),
+            needs_floor: (!has_token).into(),
+            seen: successor.index.into(),
+            ..Self::of(successor.deployment, service.has_data)
+        })
     }
 
-    async fn open(cluster: &Cluster<Self>, id: usize, config: Config, mistake: Option<Mistake>) -> Result<Locks, Exit> {
-        Ok(Locks::open(cluster.options(id, config, mistake.as_ref())).await?)
+    async fn open(
+        cluster: &Cluster<Self>,
+        id: usize,
+        config: Config,
+        mistake: Option<Mistake>,
+    ) -> Result<Handle, Exit> {
+        let options = cluster.options(id, config, mistake.as_ref());
+        if cluster.service.has_data {
+            let data = Replicated::open(Writes::default(), options).await?;
+            Ok(Handle { locks: data.locks(), data: Some(data) })
+        } else {
+            Ok(Handle { locks: Locks::open(options).await?, data: None })
+        }
     }
 
-    async fn watch(cluster: &Cluster<Self>, id: usize, locks: &Locks) -> Exit {
+    async fn watch(cluster: &Cluster<Self>, id: usize, locks: &Handle) -> Exit {
         cluster.watch_status(id, locks).await
     }
 
-    async fn shutdown(locks: &Locks) {
+    async fn shutdown(locks: &Handle) {
         let _ = locks.shutdown().await;
     }
 
@@ -123,22 +181,25 @@ impl Service for Holders {
     }
 
     async fn back_up(target: &mut Target<Self>) {
-        target.back_up().await;
+        let is_after_grant = !lock(&target.cluster.service.tenures).is_empty();
+        if target.back_up().await.is_some() {
+            target.cluster.service.is_backup_after_grant.store(is_after_grant, Relaxed);
+        }
     }
 
     async fn reconfigure(target: &mut Target<Self>) {
         target.reconfigure().await;
     }
 
-    async fn exercise(target: &mut Target<Self>, defect: Option<Defect>) {
-        target.exercise_locks(defect).await;
+    async fn exercise(target: &mut Target<Self>, _: Option<Defect>) {
+        target.exercise_locks().await;
     }
 
     async fn call(cluster: &Cluster<Self>) {
         cluster.call().await;
     }
 
-    async fn probe(cluster: &Cluster<Self>, members: &[(usize, Locks)]) -> Result<(), String> {
+    async fn probe(cluster: &Cluster<Self>, members: &[(usize, Handle)]) -> Result<(), String> {
         for (id, locks) in members {
             let name = format!("probe {}", cluster.run.next_number());
             cluster.take_and_release(*id, locks, &name, Duration::from_secs(5)).await?;
@@ -146,12 +207,12 @@ impl Service for Holders {
         Ok(())
     }
 
-    async fn is_settled(cluster: &Cluster<Self>, members: &[(usize, Locks)]) -> Result<(), String> {
+    async fn is_settled(cluster: &Cluster<Self>, members: &[(usize, Handle)]) -> Result<(), String> {
         cluster.check_members(members)
     }
 
     /// Every lock that clients have used becomes free.
-    async fn verify(cluster: &Cluster<Self>, members: &[(usize, Locks)]) -> Result<(), String> {
+    async fn verify(cluster: &Cluster<Self>, members: &[(usize, Handle)]) -> Result<(), String> {
         for (id, locks) in members {
             for name in clients::NAMES {
                 cluster.take_and_release(*id, locks, name, Duration::from_secs(20)).await?;
@@ -163,6 +224,6 @@ impl Service for Holders {
 
 impl fmt::Display for Holders {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "locks on {}", self.deployment)
+        write!(f, "locks{} on {}", if self.has_data { " beside data" } else { "" }, self.deployment)
     }
 }

@@ -5,6 +5,7 @@ use crate::runtime::env::invariant;
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::machine::application::{Application, Effect, Invocation};
 use crate::runtime::replica::machine::keys::Name;
+use crate::runtime::replica::machine::locks::standalone;
 use crate::runtime::replica::shared::call::{Action, Call, Reply};
 use crate::runtime::replica::values::encoding::Blob;
 use crate::runtime::replica::values::envelope::Envelope;
@@ -40,6 +41,9 @@ impl<A: Application> Thread<A> {
             self.time = self.time.max(envelope.time);
             self.follow_runtime();
         }
+        if matches!(effect, Effect::Lock) || self.shared.declared.has_only_locks {
+            self.publish_locks();
+        }
         match effect {
             Effect::Applied(_) => self.shared.subscribers.publish(index, &current),
             _ => self.shared.subscribers.pass(index),
@@ -56,6 +60,13 @@ impl<A: Application> Thread<A> {
         if let Some(runtime) = self.machine.runtime() {
             self.time = self.time.max(runtime.time);
             self.shared.key_bytes.store(runtime.keys.bytes(), Relaxed);
+        }
+    }
+
+    /// Must be called whenever the locks may have changed, and before a call is answered.
+    pub(super) fn publish_locks(&self) {
+        if let Some(runtime) = self.machine.runtime() {
+            self.shared.locks.publish(standalone::in_effect(&runtime.locks, self.machine.state()));
         }
     }
 
@@ -84,6 +95,7 @@ impl<A: Application> Thread<A> {
                 Ok((index, Some(output)))
             }
             Effect::KeysFull => Err(Error::TooManyKeys),
+            Effect::Lock => Ok((self.applied, None)),
         }
     }
 

@@ -21,7 +21,7 @@ struct Countdown {
     /// The renewal that it counts from.
     renewals: u64,
     left: Duration,
-    /// Whether a leader change has restarted it.
+    /// Whether a leader change or an expiry has restarted it.
     is_extended: bool,
 }
 
@@ -56,6 +56,18 @@ impl Countdowns {
                 (Some(known), Tick::NewLeader) if !known.is_extended => (known.left, known.is_extended) = (ttl, true),
                 (Some(_), Tick::NewLeader) => {}
             }
+        }
+    }
+
+    /// Returns the time that a lease has left, unless its countdown was restarted.
+    pub(super) fn left(&self, id: u64) -> Option<Duration> {
+        self.0.get(&id).filter(|countdown| !countdown.is_extended).map(|countdown| countdown.left)
+    }
+
+    /// Leaves a lease at most this time, unless its countdown was restarted.
+    pub(super) fn shorten(&mut self, id: u64, left: Duration) {
+        if let Some(countdown) = self.0.get_mut(&id).filter(|countdown| !countdown.is_extended) {
+            countdown.left = countdown.left.min(left);
         }
     }
 

@@ -1,0 +1,18 @@
+//! The replica's part in [locks](crate::runtime::lock): it carries their operations, and expires their leases.
+//!
+//! - **Thread:** the caller's task, and one task for the [monitor].
+//! - **Invariant:** a lease expires only after monotonic clocks have measured its whole time since its last renewal.
+//! - **Invariant:** while no lease exists, nothing here wakes up or proposes a command.
+
+pub mod carrier;
+// Public for the key-value server alone.
+#[doc(hidden)]
+pub mod countdown;
+pub mod monitor;
+mod relay;
+pub mod timers;
+
+pub(in crate::runtime) use super::machine::locks::{queues::Queues, table::Table, tokens::MAX_FLOOR};
+#[cfg(all(test, checkers))]
+pub(in crate::runtime) use super::values::lock::Operation;
+pub(in crate::runtime) use super::values::lock::{Change, Claim, Command};
