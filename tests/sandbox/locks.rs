@@ -358,7 +358,8 @@ async fn a_revoked_waiter_moves_to_the_end() {
 async fn tokens_grow_across_a_recovery_and_two_restores_of_one_backup() {
     for floor in [0, 1 << 60] {
         let sandbox = Sandbox::new(1);
-        let backup = sandbox.directory(9).with_file_name("backup");
+        let directory = tempfile::tempdir().unwrap();
+        let backup = directory.path().join("backup");
         let locks = Locks::open(sandbox.options(0)).await.unwrap();
         locks.set_token_floor(floor).await.unwrap();
         locks.replica().backup(&backup).await.unwrap();
@@ -384,7 +385,8 @@ async fn tokens_grow_across_a_recovery_and_two_restores_of_one_backup() {
 #[tokio::test(start_paused = true)]
 async fn restored_holders_and_waiters_never_become_current() {
     let sandbox = Sandbox::new(1);
-    let backup = sandbox.directory(9).with_file_name("backup");
+    let directory = tempfile::tempdir().unwrap();
+    let backup = directory.path().join("backup");
     let data = open_data(sandbox.options(0)).await;
     let guard = data.locks().acquire("lock").await.unwrap();
     let waiter = enqueue(&data.locks().lease(3 * LEASE)).await;
