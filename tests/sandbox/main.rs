@@ -13,3 +13,4 @@ mod pbft_types;
 mod releases;
 mod restarts;
 mod retries;
+mod reuse;

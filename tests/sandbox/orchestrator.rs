@@ -11,18 +11,25 @@ pub type Pod = Replica<(u64, String), u64>;
 pub struct Orchestrator {
     pub sandbox: Sandbox,
     pub pods: Vec<Option<Pod>>,
+    /// The name of each machine's directory.
+    pub volumes: Vec<&'static str>,
     /// The state after the commands that were acknowledged.
     expected: Chain,
 }
 
 impl Orchestrator {
     pub fn new(founders: usize) -> Self {
-        Orchestrator { sandbox: Sandbox::new(founders), pods: vec![None; founders], expected: Chain::default() }
+        Orchestrator {
+            sandbox: Sandbox::new(founders),
+            pods: vec![None; founders],
+            volumes: vec!["first"; founders],
+            expected: Chain::default(),
+        }
     }
 
     pub fn options(&self, machine: usize) -> Options {
         let addresses = (0..self.pods.len()).map(|founder| self.sandbox.address(founder));
-        Options::new(self.sandbox.directory(machine), machine, addresses).replace_if_wiped()
+        Options::new(self.sandbox.directory(machine).join(self.volumes[machine]), machine, addresses).replace_if_wiped()
     }
 
     pub async fn open(&self, machine: usize, options: Options) -> Result<Pod, Error> {

@@ -80,7 +80,6 @@ fn new_seeds_pass() {
 #[ignore = "takes minutes; .ci/long runs it"]
 async fn the_known_defects_are_found() {
     let defects = [
-        ("IdsRunOut", "all 64 IDs"),
         ("TokensRepeat", "a token has not grown"),
         ("LockOutlivesRestarts", "a failed holder keeps its lock"),
         ("OtherInitialValue", "the replicas differ"),

@@ -80,7 +80,7 @@ impl Record {
     /// Returns the peers that have yet to record the storage of node `own`; none once it may be admitted. A later
     /// member needs the `voters` of a membership that includes it.
     pub fn awaited(&self, own: usize, voters: Option<ProcessSet>) -> Vec<usize> {
-        let is_founder = own < self.founders;
+        let is_founder = self.is_founder(own);
         let peers = match voters {
             _ if self.stage == Stage::Admitted => return Vec::new(),
             _ if is_founder => Vec::from_iter(0..self.founders),
@@ -94,7 +94,7 @@ impl Record {
 
     /// Returns whether these voters prove a loss. A later member votes only after it has been admitted.
     pub fn is_lost_voter(&self, own: usize, voters: ProcessSet) -> bool {
-        own >= self.founders && self.stage == Stage::Waiting && voters.contains(own.into())
+        !self.is_founder(own) && self.stage == Stage::Waiting && voters.contains(own.into())
     }
 
     /// Admits node `own` if enough peers have recorded its storage.
@@ -102,7 +102,7 @@ impl Record {
         if self.is_founding(own) {
             return;
         }
-        let is_member = own < self.founders || voters.is_some_and(|voters| !self.is_lost_voter(own, voters));
+        let is_member = self.is_founder(own) || voters.is_some_and(|voters| !self.is_lost_voter(own, voters));
         if matches!(self.stage, Stage::Waiting | Stage::Suspected) && is_member && self.awaited(own, voters).is_empty()
         {
             (self.stage, self.was_refused) = (Stage::Admitted, false);
@@ -127,6 +127,11 @@ impl Record {
         (self.store, self.stores) = (unused.store, unused.stores);
         self.waiting_incarnation = unused.waiting_incarnation;
         self.founding = unused.founding;
+        if unused.reuses_id {
+            self.reuses_id = true;
+            self.generation = unused.generation;
+            self.cluster = unused.cluster;
+        }
     }
 
     /// Derives the cluster's ID, if node `own` has recorded the storage IDs of all founders.
@@ -136,7 +141,10 @@ impl Record {
         let mix = |hash: u64, id| Some((hash ^ u64::from(store(id)?.get())).wrapping_mul(0x100_0000_01b3));
         // Until the founding is complete, the storage of a founder may still be replaced.
         let is_final = self.founding.is_none() || self.stage == Stage::Admitted;
-        if self.cluster.is_none() && self.founders > 0 && is_final {
+        // A later member may have met a later holder of a founder's ID.
+        let knows_founders =
+            self.is_founder(own) || !self.reuses_id && self.generations.range(..self.founders).all(|(_, it)| *it == 0);
+        if self.cluster.is_none() && self.founders > 0 && is_final && knows_founders {
             self.cluster = (0..self.founders).try_fold(0xcbf2_9ce4_8422_2325, mix);
         }
     }

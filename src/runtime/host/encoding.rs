@@ -67,7 +67,7 @@ impl Members {
             (*theirs.unwrap_or(&Postcard), live.is_encoding_configured)
         };
         let mut record = self.record();
-        let is_new = record.stage == Stage::Waiting || record.seen.is_empty() && self.id() >= record.founders;
+        let is_new = record.stage == Stage::Waiting || record.seen.is_empty() && !record.is_founder(self.id());
         match theirs {
             Cbor => _ = record.postcard_peers.remove(&peer),
             Postcard if record.encoding == Postcard || is_new && !is_configured => record.encoding = Postcard,

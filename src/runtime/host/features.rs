@@ -29,11 +29,13 @@ pub enum Feature {
     Context,
     /// An operator confirms a version of the application that is held back.
     Confirmation,
+    /// A replica that joins is assigned the ID of a removed one.
+    Reuse,
 }
 
 impl Feature {
     /// The features of this release. A new variant must be added here, or it never starts.
-    const ALL: &[Feature] = &[Feature::Progress, Feature::Context, Feature::Confirmation];
+    const ALL: &[Feature] = &[Feature::Progress, Feature::Context, Feature::Confirmation, Feature::Reuse];
 
     /// Returns the name in announcements and in the member record. It must never change, or be used again.
     pub fn name(self) -> &'static str {
@@ -41,6 +43,7 @@ impl Feature {
             Feature::Progress => "progress",
             Feature::Context => "context",
             Feature::Confirmation => "confirmation",
+            Feature::Reuse => "reuse",
         }
     }
 }
@@ -106,6 +109,11 @@ impl Features {
                 self.started.insert(feature.name().into());
             }
         }
+    }
+
+    /// Forgets the announcement of a former holder of this ID.
+    pub fn forget(&mut self, id: usize) {
+        self.announced.remove(&id);
     }
 
     fn peer_has(&self, id: usize, feature: Feature) -> bool {

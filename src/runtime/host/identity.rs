@@ -6,7 +6,7 @@ use super::features::Announcement;
 use super::founding::Standing;
 use super::record::Stage;
 use crate::runtime::Encoding;
-use crate::runtime::transport::tcp::{Introductions, JoinHandler};
+use crate::runtime::transport::tcp::{Introductions, JoinHandler, StoreNumber};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -26,6 +26,9 @@ pub(super) struct Introduction {
     credentials: Credentials,
     #[serde(default)]
     generation: u64,
+    /// The latest generation that the sender knows for the receiver's ID, if the cluster reuses IDs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    receiver_generation: Option<u64>,
     #[serde(default = "Encoding::released")]
     encoding: Encoding,
     #[serde(default)]
@@ -94,13 +97,31 @@ impl Members {
             return;
         };
         let mut record = self.record();
-        if self.id() >= record.founders && record.stores.get(&peer) == Some(&store) {
+        if !record.is_founder(self.id()) && record.stores.get(&peer) == Some(&store) {
             record.cluster = record.cluster.or(cluster);
+        }
+    }
+
+    /// Returns whether this storage may be recorded for an ID whose latest holder has this generation. The handshake of
+    /// an earlier holder may have begun before this node knew that.
+    pub(super) fn is_holder(&self, peer: usize, store: StoreNumber, generation: u64) -> bool {
+        let is_it = |theirs: &Introduction| theirs.generation == generation && theirs.credentials.store == store;
+        self.is_static || generation == 0 || self.live().introductions.get(&peer).is_some_and(is_it)
+    }
+
+    /// Stops this node if a member of its cluster knows a later holder of its ID, whatever program that member runs.
+    fn hear_of_successor(&self, theirs: &Introduction) {
+        let is_same_cluster = self.cluster().is_some_and(|cluster| theirs.credentials.cluster == Some(cluster));
+        if let Some(generation) = theirs.receiver_generation.filter(|_| is_same_cluster) {
+            self.learn_generation(self.id(), generation);
         }
     }
 
     /// Records the peer's storage in place of its former one, if it has a later generation.
     fn accept_replacement(&self, peer: usize, theirs: &Introduction) {
+        if !self.is_static {
+            return self.learn_generation(peer, theirs.generation);
+        }
         let mut record = self.record();
         if theirs.generation > record.generations.get(&peer).copied().unwrap_or(0) {
             record.generations.insert(peer, theirs.generation);
@@ -123,8 +144,10 @@ impl Members {
         } else if record.founders > 0 && theirs.credentials.founders > 0 && theirs.algorithm != *algorithm {
             // Without a founding, nodes have never had to agree on that name.
             Some(format!("it runs {:?}, and this node {algorithm:?}", theirs.algorithm))
+        } else if !self.is_static && theirs.generation < record.generation_of(peer) {
+            Some("it was removed, and another replica has its ID now".to_string())
         } else {
-            let are_founders = peer.max(self.id()) < record.founders;
+            let are_founders = record.is_founder(self.id()) && peer < record.founders && theirs.generation == 0;
             let of_program = || self.extension?.objection(&fields, &theirs.application, are_founders);
             let of_types = || record.objection_to_types(&theirs.application, theirs.encoding);
             record.objection(self.id(), peer, &theirs.credentials).or_else(of_program).or_else(of_types)
@@ -142,6 +165,7 @@ impl Introductions for Members {
             algorithm: self.owner.algorithm.clone(),
             credentials: record.credentials(self.id(), peer.into()),
             generation: record.generation,
+            receiver_generation: record.generations.get(&peer.into()).copied().filter(|_| !self.is_static),
             encoding: record.encoding,
             synod,
             founding,
@@ -155,6 +179,7 @@ impl Introductions for Members {
         // Any node may dial, with any ID, so only the introductions of peers are kept.
         let is_peer = self.peer_addresses().get(peer).is_some_and(|address| !address.is_empty());
         let objection = self.objection(peer, &theirs);
+        self.hear_of_successor(&theirs);
         self.note_standing(peer, theirs.founding.as_ref());
         if objection.is_none() {
             if let Some(standing) = &theirs.founding {
@@ -231,7 +256,7 @@ impl Introductions for Members {
     fn needs_gossip(&self) -> bool {
         // Each exchange of views also repeats the introductions, which carry the founders' confirmations.
         let is_founding = self.record().founding.is_some();
-        !self.is_admitted() && (self.id() >= self.founders() || is_founding)
+        !self.is_admitted() && (!self.is_founder() || is_founding)
     }
 
     fn news(&self) -> watch::Receiver<()> {

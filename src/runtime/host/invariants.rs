@@ -38,7 +38,7 @@ impl Record {
         invariant!(
             saved.stores.iter().all(|(peer, store)| match self.stores.get(peer) {
                 Some(now) => now == store || was_founding || self.generations.get(peer) > saved.generations.get(peer),
-                None => false,
+                None => self.generations.get(peer) > saved.generations.get(peer),
             }),
             "only a later generation may replace a peer's storage: {:?} became {:?}",
             saved.stores,

@@ -58,6 +58,8 @@ pub(super) struct Live {
     gossip: Option<View>,
     /// The nodes whose removal is complete.
     gone: ProcessSet,
+    /// Whether this node is one of them, according to its log or a peer.
+    is_gone: bool,
     /// The voters in the node's log, with the version of the membership at that point.
     voters: Option<(u64, ProcessSet)>,
     /// The same from the newest view that includes this node.
@@ -287,16 +289,38 @@ impl Members {
 
     /// Takes the configuration in the node's log. Once it is committed, removed nodes outside it are no longer peers.
     pub fn follow(&self, changes: &Changes, configuration: Configuration, is_committed: bool) {
+        if self.record().is_before_assignment(changes.version()) {
+            return;
+        }
         self.learn(changes);
         let is_gone = |id: &usize| changes.removes(*id) && !configuration.members().contains((*id).into());
         let gone: ProcessSet = changes.iter().map(|(id, _)| id).filter(is_gone).map(Id::from).collect();
         let mut live = self.live();
         live.configuration = Some(configuration);
         live.voters = Some((changes.version(), configuration.voters()));
-        if is_committed && live.gone.union(gone) != live.gone {
-            live.gone = live.gone.union(gone);
-            drop(live);
-            self.record().leaving.retain(|id, _| *id == self.id() || !is_gone(id));
+        // An ID that is reused is no longer gone.
+        live.gone = if is_committed { gone } else { live.gone.intersection(gone) };
+        drop(live);
+        if !is_committed {
+            return;
+        }
+        if gone.contains(self.owner.node) {
+            self.set_gone();
+        }
+        let mut record = self.record();
+        let leaving = record.leaving.len();
+        // While the log is replayed, the node that is leaving may be a later holder of the ID.
+        if changes.version() >= record.version {
+            record.leaving.retain(|id, _| *id == self.id() || !is_gone(id));
+        }
+        if record.leaving.len() < leaving {
+            self.notify();
+        }
+    }
+
+    /// Notes that this node's own removal is complete.
+    pub(super) fn set_gone(&self) {
+        if !std::mem::replace(&mut self.live().is_gone, true) {
             self.notify();
         }
     }
@@ -313,7 +337,7 @@ impl Members {
 
     /// Returns whether this node's own removal is complete.
     pub(in crate::runtime) fn is_gone(&self) -> bool {
-        self.live().gone.contains(self.owner.node)
+        self.live().is_gone
     }
 
     /// Returns the peers whose first contact the node still waits for.
@@ -339,13 +363,16 @@ impl Members {
         if view.founders != self.founders() || !view.changes.iter().chain(leaving).all(is_valid) {
             return;
         }
+        if self.record().is_before_assignment(view.version) {
+            return;
+        }
         if !self.is_admitted() {
             self.hear_voters(from, &view);
         }
         let mut live = self.live();
         let is_gone = view.gone.contains(self.owner.node) && view.changes.removes(self.id());
         if is_gone {
-            live.gone.insert(self.owner.node);
+            live.is_gone = true;
         }
         if is_gone || live.gossip.as_ref().is_none_or(|newest| newest.version < view.version) {
             live.gossip = Some(view);
@@ -423,14 +450,21 @@ impl PeerRegistry for Members {
     fn meet(&self, peer: Id, store: StoreNumber) -> bool {
         let (peer, mut saved) = (usize::from(peer), lock(&self.saved));
         let mut met = self.record().clone();
-        if saved.is_none() || !met.meet(peer, store) {
+        let generation = met.generation_of(peer);
+        if saved.is_none() || !self.is_holder(peer, store, generation) || !met.meet(peer, store) {
             return false;
         }
         if let Err(error) = write(&mut saved, met) {
             tracing::error!("cannot connect to node {peer}: {error}");
             return false;
         }
-        let is_new = self.record().stores.insert(peer, store).is_none();
+        let mut record = self.record();
+        // The ID may have been reused during the write.
+        if !self.is_static && record.generation_of(peer) != generation {
+            return false;
+        }
+        let is_new = record.stores.insert(peer, store).is_none();
+        drop(record);
         if is_new {
             self.audit("the storage of a peer that it has met", |saved| saved.stores.get(&peer) == Some(&store));
         }
@@ -463,7 +497,10 @@ impl PeerRegistry for Members {
         }
         let Record { founders, version, changes, leaving, application, .. } = self.with_gossip();
         let voters = self.live().voters.filter(|(known, _)| *known == version).unwrap_or_default().1;
-        let view = View { founders, version, changes, leaving, gone: self.live().gone, voters: Some(voters) };
+        // In a later version than the log's, an ID that was gone may have been reused and removed again.
+        let is_current = self.live().voters.is_some_and(|(known, _)| known == version);
+        let gone = if is_current { self.live().gone } else { ProcessSet::new() };
+        let view = View { founders, version, changes, leaving, gone, voters: Some(voters) };
         match self.extension {
             Some(extension) => extension.encode_view(&application, &view),
             None => serde_json::to_vec(&view).ok(),

@@ -52,6 +52,9 @@
 //! Storage with a *generation*, which is the system time of its creation, replaces storage of a lower one, and peers
 //! then reject the former storage. It is either the empty storage of a node that [has promised
 //! nothing](super::node::Builder::replaceable), or a copy of the log of a group's leader.
+//!
+//! A replica that is assigned the ID of a removed one has a generation too, which comes from the cluster's log. It is
+//! admitted like any later member, and the former holder stops once it hears of it.
 
 mod changes;
 mod comparison;
@@ -69,6 +72,7 @@ mod reconciler;
 mod record;
 mod replacement;
 mod site;
+mod succession;
 mod supervisor;
 #[cfg(test)]
 mod tests;
@@ -88,6 +92,7 @@ pub use {
 pub(super) use members::{Extension, View};
 pub(super) use replacement::Exporter;
 pub(super) use site::{Site, blocking};
+pub(super) use succession::Succession;
 pub(super) use supervisor::Supervisor;
 
 pub(super) use super::env::lock;

@@ -48,6 +48,9 @@ pub(super) struct Record {
     /// If not 0, the storage replaces any storage of this node with a lower generation.
     #[serde(default)]
     pub generation: u64,
+    /// Whether this node was assigned the ID of a removed one. Its generation is then that of the assignment.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reuses_id: bool,
     /// The cluster's ID, once this node knows it.
     #[serde(default)]
     pub cluster: Option<u64>,
@@ -128,6 +131,7 @@ impl Record {
             stage,
             store: StoreNumber::new(store).expect("it is positive"),
             generation: 0,
+            reuses_id: false,
             cluster: None,
             founders,
             configured: configured.to_vec(),
@@ -184,7 +188,8 @@ impl Record {
     /// Takes committed changes, unless they are older than the known ones, as they are while the log is replayed.
     /// Returns whether anything has changed.
     pub fn learn(&mut self, changes: &Changes) -> bool {
-        if changes.version() < self.version || *changes == self.changes {
+        let is_older = changes.version() < self.version || self.is_before_assignment(changes.version());
+        if is_older || *changes == self.changes {
             return false;
         }
         for (id, address) in self.addresses().into_iter().enumerate() {
@@ -192,6 +197,7 @@ impl Record {
                 self.leaving.insert(id, address);
             }
         }
+        self.leaving.retain(|id, _| changes.removes(*id));
         self.edited.retain(|id, _| changes.of(*id) == self.changes.of(*id));
         (self.changes, self.version) = (changes.clone(), changes.version());
         true

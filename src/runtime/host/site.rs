@@ -6,7 +6,7 @@
 use super::decisions::may_create;
 use super::founding::Founding;
 use super::record::{Record, Stage};
-use super::{Changes, Extension, Members, micros};
+use super::{Changes, Extension, Members, Succession, micros};
 use crate::runtime::Config;
 use crate::runtime::codec::Format;
 use crate::runtime::env::{self, Tunable, fs, thread};
@@ -50,6 +50,8 @@ pub(in crate::runtime) struct Site {
     pub discards_unused: bool,
     /// Whether a founder that loses its storage during the founding starts over under the same ID.
     pub restarts_founding: bool,
+    /// Set if the cluster has just assigned the ID of a removed node.
+    pub succession: Option<Succession>,
     /// The types of the application's keys and values.
     pub types: Option<Format>,
     file: PathBuf,
@@ -74,6 +76,7 @@ impl Site {
             is_admitted,
             discards_unused,
             restarts_founding: false,
+            succession: None,
             types: None,
             config,
         }
@@ -120,7 +123,8 @@ impl Site {
             return Ok(());
         }
         let path = self.directory.display();
-        if !may_create(self.config.found, !self.is_static && self.config.id >= self.founders) {
+        let is_founder = self.config.id < self.founders && self.succession.is_none();
+        if !may_create(self.config.found, !self.is_static && !is_founder) {
             return Err(Error::LostState(format!(
                 "{path} has no storage, and the options say that this is not its first start"
             )));
@@ -133,7 +137,7 @@ impl Site {
             return Err(Error::LostState(format!("node {peer} has seen it with storage, but {path} has none")));
         }
         let founders = &self.config.addresses[..self.founders];
-        match founders.iter().position(String::is_empty).filter(|_| self.config.id < self.founders) {
+        match founders.iter().position(String::is_empty).filter(|_| is_founder) {
             Some(peer) => {
                 let reason = format!("founder {peer} has no address; a new cluster needs those of all its nodes");
                 Err(ConfigError::Invalid { file: None, line: None, key: Some("addresses".into()), reason }.into())
@@ -172,7 +176,9 @@ impl Site {
             (Some(members), _) if is_other_node && members.has_met_peers() && !self.discards_unused => {
                 (opened.map_err(failed)?, members)
             }
-            (Some(members), Some(Stage::Waiting)) if other_owner.is_none() && fits(&members) => {
+            (Some(members), Some(Stage::Waiting))
+                if other_owner.is_none() && self.is_for(&members) && fits(&members) =>
+            {
                 let store = opened.map_err(failed)?;
                 self.correct(&members);
                 (store, members)
@@ -202,6 +208,11 @@ impl Site {
         Ok((store, self.configured(members)))
     }
 
+    /// Returns `false` if the storage was created for an earlier assignment of the same ID.
+    fn is_for(&self, members: &Members) -> bool {
+        self.succession.is_none_or(|succession| succession.generation == members.generation())
+    }
+
     fn must_wait(&self, record: &Record) -> bool {
         !self.is_admitted && (!self.is_static || self.config.id < record.founders)
     }
@@ -217,7 +228,7 @@ impl Site {
         let mut record = members.record();
         record.stage = record.stage.max(if self.must_wait(&record) { Stage::Waiting } else { Stage::Admitted });
         // A peer that it has met may count on the ordinary rule of admission.
-        let is_unknown_founder = self.config.id < record.founders && record.stores.is_empty();
+        let is_unknown_founder = record.is_founder(self.config.id) && record.stores.is_empty();
         if self.restarts_founding && is_unknown_founder && record.stage == Stage::Waiting && record.founding.is_none() {
             record.founding = Some(Founding::new(self.config.id, record.store));
         }
@@ -237,7 +248,7 @@ impl Site {
     /// stays, because peers may have recorded it, and the program's fields are dropped.
     pub fn correct(&self, members: &Members) {
         let (mut record, own) = (members.record(), self.config.id);
-        let was_waiting_founder = record.stage == Stage::Waiting && own < record.founders;
+        let was_waiting_founder = record.stage == Stage::Waiting && record.is_founder(own);
         let is_joining = self.founders < self.config.addresses.len();
         if record.founders != self.founders && (is_joining || was_waiting_founder) {
             (record.founders, record.cluster, record.stage) = (self.founders, None, Stage::Waiting);
@@ -252,6 +263,11 @@ impl Site {
     fn new_members(&self, stage: Stage) -> Members {
         let mut record = Record::new(stage, self.founders, &self.config.addresses, Changes::default());
         record.generation = if self.is_replaceable { micros() } else { 0 };
+        if let Some(Succession { generation, cluster }) = self.succession {
+            record.reuses_id = true;
+            record.generation = generation;
+            record.cluster = cluster;
+        }
         Members::with(&self.file, self.owner.clone(), record, None)
     }
 

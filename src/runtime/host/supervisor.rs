@@ -66,7 +66,7 @@ impl Supervisor {
         members.live().is_first_run = incarnation == 1 || !is_admitted;
         // A disconnected peer dials at least that often.
         let interval = config.transport.keep_alive.min(config.transport.backoff_limit);
-        let may_be_wiped_founder = members.id() < members.founders() && config.found != Some(true);
+        let may_be_wiped_founder = members.is_founder() && config.found != Some(true);
         let listening = if may_be_wiped_founder { interval + interval / 4 } else { Duration::ZERO };
         let (end, listener) = (CancellationToken::new(), members.clone());
         let listen = async move {
@@ -139,21 +139,23 @@ async fn follow(members: Arc<Members>, mut current: Vec<String>, peers: Peers, c
         }
         // The application of a node without replicated membership may change the peers itself.
         if wanted != current {
-            update(&peers, own.into(), &wanted);
+            update(&peers, &members, &wanted);
             current = wanted;
         }
         let _ = timeout(TICK.get(), changes.changed()).await;
     }
 }
 
-fn update(peers: &Peers, own: usize, addresses: &[String]) {
+fn update(peers: &Peers, members: &Members, addresses: &[String]) {
+    let own = members.id();
     let known = peers.addresses();
     for (id, address) in addresses.iter().enumerate() {
         let updated = match known.get(&Id::from(id)) {
             Some(before) if before == address || id == own => continue,
             Some(_) if address.is_empty() => peers.remove(id),
             Some(_) => peers.change(id, address.clone()),
-            None if id < peers.processes() => continue,
+            None if id < peers.processes() && (address.is_empty() || members.is_static) => continue,
+            None if id < peers.processes() => peers.reuse(id, address.clone()),
             // A node that was added and removed again has still consumed its ID.
             None if address.is_empty() => {
                 peers.skip();

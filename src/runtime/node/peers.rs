@@ -1,7 +1,8 @@
 //! Peer management: a node's peers and their addresses, which can change while it runs.
 //!
 //! IDs are never reused, so a message, promise or vote from a removed process cannot be attributed to its replacement.
-//! A replacement is a new process with the next ID.
+//! A replacement is a new process with the next ID. Only a [replica](crate::runtime::replica) reuses IDs, because it
+//! keeps their holders apart itself.
 
 use super::config::is_address;
 use crate::runtime::transport::Addresses;
@@ -130,6 +131,20 @@ impl Peers {
             members.present.push(true);
             self.addresses.send_modify(|addresses| _ = addresses.insert(Id::from(id), address));
             Ok(())
+        })
+    }
+
+    /// Adds a process under the ID of one that was removed.
+    pub(in crate::runtime) fn reuse(&self, id: usize, address: String) -> Result<(), PeersError> {
+        let address = checked(address)?;
+        self.update(|members| match members.look_up(id) {
+            Ok(()) => Err(PeersError::Present(id)),
+            Err(PeersError::Removed(_)) => {
+                members.present[id] = true;
+                self.addresses.send_modify(|addresses| _ = addresses.insert(Id::from(id), address));
+                Ok(())
+            }
+            Err(error) => Err(error),
         })
     }
 

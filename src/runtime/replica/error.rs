@@ -120,7 +120,10 @@ impl Display for Error {
             Error::TooManyKeys => f.write_str(
                 "there is no room for a new key; retry once older keys have expired, or raise Options::key_bytes",
             ),
-            Error::Removed => f.write_str("this replica was removed from the cluster; use another"),
+            Error::Removed => f.write_str(
+                "this replica was removed from the cluster; use another (its machine can join again with an empty \
+                 directory)",
+            ),
             Error::Node(error) => error.fmt(f),
         }
     }

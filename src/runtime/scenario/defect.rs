@@ -2,8 +2,6 @@
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Defect {
-    /// Every replacement uses up one of 64 IDs.
-    IdsRunOut,
     /// A restored cluster hands out tokens again that the old one has used.
     TokensRepeat,
     /// A dead holder keeps its lock while the replicas restart in turn.

@@ -1,7 +1,6 @@
 //! The steps that begin on a healthy cluster. No other fault overlaps with them, so their oracles can demand progress.
 
 use super::cluster::{Cluster, MACHINES, within};
-use super::defect::Defect;
 use super::member::{self, Member};
 use super::mistakes::Mistake;
 use super::operator::{Target, rebuild};
@@ -35,14 +34,15 @@ impl<S: Service> Target<S> {
         match exercise {
             Exercise::Outage => self.outage().await,
             Exercise::RollingRestart => self.restart_in_turn().await,
-            Exercise::ReplaceMachines => self.replace_machines(1).await,
+            Exercise::ReplaceMachines => {
+                // Under an orchestrator, the later rounds reuse IDs in most runs.
+                let rounds = if self.cluster.service.is_orchestrated() { self.pick(&[1, 2, 4, 24]) } else { 1 };
+                self.replace_machines(rounds).await;
+            }
             Exercise::StartTwice => self.start_twice().await,
             Exercise::OldCopy => self.return_to_recent_copy().await,
             Exercise::MissedChanges => self.miss_changes().await,
             Exercise::OfService => S::exercise(self, None).await,
-            Exercise::Expose(Defect::IdsRunOut) if self.cluster.service.is_orchestrated() => {
-                self.replace_machines(24).await;
-            }
             Exercise::Expose(defect) => S::exercise(self, Some(defect)).await,
             Exercise::Restore => unreachable!("it replaces the cluster"),
         }

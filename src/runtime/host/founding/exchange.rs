@@ -54,7 +54,7 @@ impl Record {
     /// Makes the recorded storage of the peers match the list.
     fn follow_list(&mut self) {
         let Some(founding) = &self.founding else { return };
-        for (peer, claim) in &founding.list {
+        for (peer, claim) in founding.list.iter().filter(|(peer, _)| !self.generations.contains_key(peer)) {
             if let Some(store) = self.stores.get_mut(peer).filter(|store| **store != claim.store) {
                 tracing::warn!("founder {peer} has started with other storage during the founding");
                 *store = claim.store;

@@ -9,6 +9,7 @@ use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::log::engine::{Engine, View};
 use crate::runtime::replica::members::FIXED_MEMBERS;
+use crate::runtime::replica::members::reuse::Reuse;
 use crate::runtime::replica::members::roster::{Member, Role};
 use crate::runtime::replica::shared::call::Action;
 use std::time::Duration;
@@ -39,6 +40,9 @@ impl<C, O> Replica<C, O> {
     /// [`Options::join`](super::Options::join). It is a learner until it has caught up; the call returns when it votes.
     /// Members and their addresses are replicated, and survive restarts.
     ///
+    /// There are 64 IDs. Once all were used, a new replica must be opened with
+    /// [`Options::join_through`](super::Options::join_through) instead, and the cluster assigns it a removed one's.
+    ///
     /// # Errors
     ///
     /// [`Error::Invalid`] if the change is impossible, and those of [`propose`](Self::propose). [`Error::Unknown`] if
@@ -62,7 +66,7 @@ impl<C, O> Replica<C, O> {
         self.change(id, Role::Learner(address.into())).await
     }
 
-    /// Removes another replica, which may be the leader. Its ID can never be used again. Raft only.
+    /// Removes another replica, which may be the leader. Only the cluster can assign its ID again. Raft only.
     ///
     /// That replica stops with [`Error::Removed`] once it learns that its removal is complete.
     ///
@@ -89,12 +93,20 @@ impl<C, O> Replica<C, O> {
         if let Some(reason) = self.objection(id, &role) {
             return Err(Error::Invalid(reason));
         }
-        match self.call(Action::Propose(Command::Member(id, role.clone()))).await {
+        let generation = self.shared.view.borrow().generations.of(id);
+        let command = match generation {
+            0 => Command::Member(id, role.clone()),
+            _ => Command::Reuse(Box::new(Reuse::Change { id, generation, role: role.clone() })),
+        };
+        match self.call(Action::Propose(command)).await {
             Ok(_) | Err(Error::OutputLost) => {}
             Err(error) => return Err(error),
         }
         let mut view = self.shared.view.clone();
-        let is_done = |view: &View| !view.configuration.is_joint() && role.is_in(view.configuration, id.into());
+        let is_done = |view: &View| match view.generations.of(id) == generation {
+            true => !view.configuration.is_joint() && role.is_in(view.configuration, id.into()),
+            false => role == Role::Removed,
+        };
         let cause = match timeout(self.shared.timeout, async { view.wait_for(is_done).await.is_ok() }).await {
             Ok(true) => return Ok(()),
             Ok(false) => self.stopped().await,

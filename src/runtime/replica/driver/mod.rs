@@ -309,6 +309,9 @@ impl<O: Send + 'static> Driver<O> {
     /// Passes the membership to the host.
     fn follow(&mut self) {
         let view = self.shared.view.borrow().clone();
+        for (id, generation) in view.generations.iter() {
+            self.shared.members.learn_generation(id, generation);
+        }
         self.shared.members.follow(&view.roster.addresses(), view.configuration, !view.is_changing);
         self.compare_programs(0);
         self.senders.status.report(&self.shared);

@@ -4,6 +4,7 @@
 //! allow that at any time, so their model-checked safety properties still hold. A message is dropped if:
 //!
 //! - it comes from a replica with a different origin checksum;
+//! - it is from or for another holder of a reused ID, which the [fence](super::fence) decides;
 //! - it begins a snapshot that is ahead of the state machine. The application is notified and fetches the state, so a
 //!   replica never acknowledges a snapshot without having its data;
 //! - it carries log entries, and the backlog of the state machine is too large;
@@ -16,13 +17,16 @@
 use super::clock_note::ClockNote;
 use super::command::{Command, Logged, Output};
 use super::engine::{Consensus, ELECTION_TIMEOUT, Load};
+use super::fence::{Fence, Holders, first_incarnation};
 use super::retries::LastCommands;
 use super::stand_in::{Image, Updates};
 use super::transfer::Transfer;
 use crate::consensus::raft;
+use crate::consensus::replicated_log::Durable;
 use crate::event::{Emit, Event, Module};
 use crate::quorum::ProcessSet;
 use crate::runtime::env::invariant;
+use crate::runtime::replica::members::reuse::Generations;
 use crate::runtime::replica::members::roster::Roster;
 use crate::runtime::replica::versions::probe::Probe;
 use crate::size;
@@ -36,6 +40,8 @@ pub(crate) struct Wrapper<E> {
     pub engine: E,
     pub is_on_disk: bool,
     pub initial: Readiness,
+    /// The generation of this holder of the ID.
+    pub generation: u64,
     /// The bytes of commands that may wait for the machine.
     pub backlog_limit: u64,
 }
@@ -56,6 +62,9 @@ pub(crate) struct State<S, W> {
     /// `None` only while the engine takes a step, which it does in place.
     pub engine: Option<S>,
     readiness: Readiness,
+    fence: Fence,
+    /// The applied generations that the fence knows.
+    generations: Arc<Generations>,
     /// The index of the last command that was indicated.
     indicated: u64,
     /// The proposals of each follower that wait for the machine, and their bytes.
@@ -116,6 +125,22 @@ pub(crate) struct Wire<W> {
 pub(crate) enum Body<W> {
     Engine(W),
     Note(Note),
+    /// A message of the engine from or to a later holder of an ID. There is none before `Feature::Reuse` has started.
+    Fenced(Holders, W),
+}
+
+impl<W> Body<W> {
+    fn of_engine(holders: Holders, message: W) -> Self {
+        if holders == Holders::default() { Body::Engine(message) } else { Body::Fenced(holders, message) }
+    }
+
+    /// Returns the engine's message, if this is one.
+    pub fn engine(&self) -> Option<&W> {
+        match self {
+            Body::Engine(message) | Body::Fenced(_, message) => Some(message),
+            Body::Note(_) => None,
+        }
+    }
 }
 
 impl<E: Consensus> Actor for Wrapper<E> {
@@ -127,8 +152,18 @@ impl<E: Consensus> Actor for Wrapper<E> {
 
     fn on_start(&self, id: Id, storage: &Option<E::Storage>, out: &mut Out<Self>) -> Self::State {
         let mut effects = Out::new();
-        let engine = Some(self.engine.on_start(id, storage, &mut effects));
-        let mut state = State { engine, readiness: self.initial, indicated: 0, delayed: BTreeMap::new() };
+        let first = (storage.is_none() && self.generation > 0)
+            .then(|| Durable { incarnation: first_incarnation(self.generation), ..Durable::default() }.into());
+        let engine = Some(self.engine.on_start(id, if first.is_some() { &first } else { storage }, &mut effects));
+        let fence = Fence::new(self.generation);
+        let mut state = State {
+            engine,
+            readiness: self.initial,
+            fence,
+            generations: Arc::default(),
+            indicated: 0,
+            delayed: BTreeMap::new(),
+        };
         self.pass_on(id, &mut state, effects, out);
         state
     }
@@ -162,14 +197,19 @@ impl<E: Consensus> Actor for Wrapper<E> {
                 out.indicate(id, Indication::Foreign(from))
             }
             Event::Wire(Wire { body: Body::Note(note), .. }) => out.indicate(id, Indication::Received(from, note)),
-            Event::Wire(Wire { body: Body::Engine(message), .. }) => self.receive(id, state, from, message, out),
+            Event::Wire(Wire { body: Body::Engine(message), .. }) => {
+                self.receive_fenced(id, state, (from, Holders::default()), message, out);
+            }
+            Event::Wire(Wire { body: Body::Fenced(holders, message), .. }) => {
+                self.receive_fenced(id, state, (from, holders), message, out);
+            }
             Event::Indication(_) => {}
         }
     }
 
     fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &E::Timer, out: &mut Out<Self>) {
         let state = state.to_mut();
-        if *timer == E::ELECTION && self.is_stuck(state) && !Self::leads(id, state) {
+        if *timer == E::ELECTION && (self.is_stuck(state) || !state.fence.may_campaign(id)) && !Self::leads(id, state) {
             return out.set_timer(E::ELECTION, ELECTION_TIMEOUT);
         }
         self.step(id, state, out, |engine, effects| self.engine.on_timeout(id, engine, timer, effects));
@@ -181,6 +221,32 @@ impl<E: Consensus> Actor for Wrapper<E> {
 }
 
 impl<E: Consensus> Wrapper<E> {
+    fn receive_fenced(
+        &self,
+        id: Id,
+        state: &mut StateOf<E>,
+        (from, holders): (Id, Holders),
+        message: E::Wire,
+        out: &mut Out<Self>,
+    ) {
+        if from == id || state.fence.admits(from, holders) {
+            state.fence.set_caller(Some((from, holders)));
+            self.receive(id, state, from, message, out);
+            state.fence.set_caller(None);
+        }
+    }
+
+    /// Tells the fence about the assignments in the log.
+    fn update_fence(state: &mut StateOf<E>) {
+        let engine = state.engine.as_mut().expect("no step is in progress");
+        E::search_assignments(engine, &mut state.fence);
+        let applied = &E::machine(engine).generations;
+        if !Arc::ptr_eq(applied, &state.generations) {
+            applied.iter().for_each(|(id, generation)| state.fence.learn(id, generation));
+            state.generations = applied.clone();
+        }
+    }
+
     fn receive(&self, id: Id, state: &mut StateOf<E>, from: Id, message: E::Wire, out: &mut Out<Self>) {
         // The calls of one replica cannot reach this limit, so those of the leader do not starve the others.
         let limit = 2 * self.backlog_limit;
@@ -250,11 +316,13 @@ impl<E: Consensus> Wrapper<E> {
     fn pass_on(&self, id: Id, state: &mut StateOf<E>, effects: Out<E>, out: &mut Out<Self>) {
         let (mut answers, is_silent) = (Vec::new(), self.is_stuck(state) && Self::leads(id, state));
         let origin = state.readiness.origin;
+        // The step may have added a new holder to the configuration, and already sends to it.
+        Self::update_fence(state);
         for effect in effects {
             match effect {
                 actor::Command::Send(to, Event::Wire(_)) if is_silent && to != id => {}
                 actor::Command::Send(to, Event::Wire(message)) => {
-                    out.wire(to, Wire { origin, body: Body::Engine(message) })
+                    out.wire(to, Wire { origin, body: Body::of_engine(state.fence.holders(to), message) })
                 }
                 actor::Command::Send(_, Event::Indication(answer)) => answers.push(answer),
                 actor::Command::Send(_, Event::Request(_)) => unreachable!("an engine makes no requests"),
@@ -293,7 +361,7 @@ mod tests {
         let ready = |stored| Readiness { origin: 0, stored, is_hung: false };
         let replica = |stored| {
             let engine = E::create(StandIn::new(false, 2), 2, Limits::new(1 << 20));
-            Wrapper { engine, is_on_disk: false, initial: ready(stored), backlog_limit: 10_000 }
+            Wrapper { engine, is_on_disk: false, initial: ready(stored), generation: 0, backlog_limit: 10_000 }
         };
         let mut cluster = Cluster::new(vec![replica(0), replica(u64::MAX)]);
         cluster.timeout(0, E::ELECTION);

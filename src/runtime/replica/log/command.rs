@@ -1,5 +1,6 @@
 //! The entries of the log: the application's commands, and the replicas' own.
 
+use crate::runtime::replica::members::reuse::Reuse;
 use crate::runtime::replica::members::roster::{Join, Role};
 use crate::runtime::replica::values::encoding::Blob;
 use crate::runtime::replica::values::envelope::{Envelope, Request};
@@ -22,6 +23,7 @@ pub(crate) enum Command {
     /// An operator lets this held version take effect. It needs `Feature::Confirmation`.
     Confirm(u32),
     Enveloped(Box<Envelope>, Tagged),
+    Reuse(Box<Reuse>),
     /// The marker at which replicas compare their states. It must stay last, because it has no stored position.
     #[serde(skip)]
     Compare,
@@ -90,11 +92,17 @@ impl Command {
         }
     }
 
+    /// Returns the reused ID and the generation that this command assigns.
+    pub fn assignment(&self) -> Option<(usize, u64)> {
+        if let Command::Reuse(reuse) = self { reuse.assignment() } else { None }
+    }
+
     pub fn weight(&self) -> u64 {
         match self {
             Command::Plain(bytes) | Command::Tagged(Tagged { bytes, .. }) => bytes.weight(),
             Command::Enveloped(envelope, command) => envelope.weight() + command.bytes.weight(),
             Command::Join(join) => (size_of::<Join>() + join.address.len()) as u64,
+            Command::Reuse(reuse) => (size_of::<Reuse>() + reuse.address().map_or(0, str::len)) as u64,
             Command::Report(_) => size_of::<Report>() as u64,
             Command::Member(_, role) => (size_of::<Command>() + role.address().map_or(0, str::len)) as u64,
             Command::Confirm(_) | Command::Compare => size_of::<Command>() as u64,

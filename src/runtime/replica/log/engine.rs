@@ -1,6 +1,7 @@
 //! The replica's common interface to Raft and Multi-Paxos.
 
 use super::command::{Command, Output};
+use super::fence::Fence;
 use super::figures::{Figures, Role};
 use super::stand_in::{Part, StandIn};
 use crate::consensus::multi_paxos::{self, MultiPaxos};
@@ -12,6 +13,7 @@ use crate::patch::Patch;
 use crate::quorum::{Majority, ProcessSet};
 use crate::runtime::env::Tunable;
 use crate::runtime::replica::limits::Limits;
+use crate::runtime::replica::members::reuse::Generations;
 use crate::runtime::replica::members::roster::Roster;
 use serde::{Serialize, de::DeserializeOwned};
 use stateright::actor::{Actor, Id};
@@ -64,6 +66,7 @@ pub(crate) struct View {
     /// Whether a change of the configuration has begun and is not committed.
     pub is_changing: bool,
     pub roster: Arc<Roster>,
+    pub generations: Arc<Generations>,
     /// Whether this replica leads, and has the latest roster.
     pub may_reconfigure: bool,
 }
@@ -71,7 +74,14 @@ pub(crate) struct View {
 impl View {
     pub fn new(founders: usize) -> Self {
         let roster = Arc::new(Roster::new(founders));
-        View { leader: None, configuration: founding(founders), is_changing: false, roster, may_reconfigure: false }
+        View {
+            leader: None,
+            configuration: founding(founders),
+            is_changing: false,
+            roster,
+            generations: Arc::default(),
+            may_reconfigure: false,
+        }
     }
 }
 
@@ -107,6 +117,8 @@ pub(crate) trait Consensus:
     fn successor(_state: &Self::State, _candidates: ProcessSet) -> Option<Id> {
         None
     }
+    /// Lets the fence search the entries that are not applied, if the members can change.
+    fn search_assignments(_state: &Self::State, _fence: &mut Fence) {}
     fn load(message: &Self::Wire) -> Load<'_>;
     fn may_precede_save(durable: Option<&Self::Storage>, message: &Self::Wire) -> bool;
 }
@@ -174,7 +186,8 @@ impl Consensus for Raft<StandIn> {
         // Until an entry of its own term is committed, a leader's roster may be out of date.
         let may_reconfigure = state.is_leader() && state.durable.log.term_at(state.commit) == Some(state.term());
         let configuration = configurations.at(state.commit);
-        View { leader: state.leader, configuration, is_changing, roster, may_reconfigure }
+        let generations = state.machine.generations.clone();
+        View { leader: state.leader, configuration, is_changing, roster, generations, may_reconfigure }
     }
 
     #[inline]
@@ -200,6 +213,11 @@ impl Consensus for Raft<StandIn> {
         let raft::Role::Leader { followers, .. } = &state.role else { return None };
         let candidates = followers.iter().filter(|(id, _)| candidates.contains(**id));
         candidates.max_by_key(|(_, progress)| progress.matched).map(|(id, _)| *id)
+    }
+
+    #[inline]
+    fn search_assignments(state: &Self::State, fence: &mut Fence) {
+        fence.search(state, Command::assignment);
     }
 
     #[inline]
@@ -249,7 +267,14 @@ impl Consensus for MultiPaxos<StandIn, Majority> {
     #[inline]
     fn view(state: &Self::State) -> View {
         let roster = state.machine.roster.clone();
-        View { leader: state.leader, configuration: state.members, is_changing: false, roster, may_reconfigure: false }
+        View {
+            leader: state.leader,
+            configuration: state.members,
+            is_changing: false,
+            roster,
+            generations: Arc::default(),
+            may_reconfigure: false,
+        }
     }
 
     #[inline]

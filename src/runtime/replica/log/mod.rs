@@ -8,6 +8,7 @@ pub mod actor;
 pub mod clock_note;
 pub mod command;
 pub mod engine;
+pub mod fence;
 pub mod figures;
 pub mod promises;
 pub mod retries;

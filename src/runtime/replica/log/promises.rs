@@ -3,7 +3,7 @@
 //! A batch saves only its last value, so the storage may be in a later term than the message. That covers any promise:
 //! the sender will never act in the earlier term again.
 
-use super::actor::{Body, Wire};
+use super::actor::Wire;
 use super::stand_in::StandIn;
 use crate::consensus::multi_paxos::{self, MultiPaxos};
 use crate::consensus::raft::{self, Raft};
@@ -17,7 +17,7 @@ pub(crate) trait Promises: Module {
 }
 
 pub(crate) fn check<E: Promises>(saved: &E::Storage, from: Id, to: Id, message: &Wire<E::Wire>) -> Result<(), String> {
-    let Body::Engine(message) = &message.body else { return Ok(()) };
+    let Some(message) = message.body.engine() else { return Ok(()) };
     E::unsaved(saved, from, to, message).map_or(Ok(()), Err)
 }
 

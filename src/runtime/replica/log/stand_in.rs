@@ -6,6 +6,7 @@ use super::retries::LastCommands;
 use crate::consensus::replicated_log::operations::fitting;
 use crate::consensus::replicated_log::{BATCH_BYTES, StateMachine};
 use crate::runtime::env::{Tunable, invariant};
+use crate::runtime::replica::members::reuse::Generations;
 use crate::runtime::replica::members::roster::Roster;
 use crate::runtime::replica::values::encoding::Blob;
 use crate::runtime::replica::values::envelope::{Envelope, Request};
@@ -42,6 +43,8 @@ pub(crate) enum Part {
     /// The replicated time. This part and the next exist only after the first envelope.
     Time(u64),
     LoggedBacklog(Vec<Logged>),
+    /// Only a cluster that has reused an ID has this part.
+    Generations(Arc<Generations>),
 }
 
 /// A whole state from a snapshot of commit 28eb5bf0.
@@ -59,6 +62,7 @@ pub(crate) struct StandIn {
     /// The time of the last command, in milliseconds since the Unix epoch. It is 0 until the first envelope.
     pub time: u64,
     pub roster: Arc<Roster>,
+    pub generations: Arc<Generations>,
     /// The state before the backlog, until the machine has stored it.
     pub image: Option<Image>,
     /// The last commands, until they are indicated and the machine has stored them.
@@ -94,6 +98,7 @@ impl StandIn {
             index: 0,
             time: 0,
             roster,
+            generations: Arc::default(),
             image: None,
             backlog,
             backlog_bytes: 0,
@@ -193,12 +198,20 @@ impl StateMachine for StandIn {
                 self.updates.versions = Some(self.versions.clone());
                 Output::Member(Ok(()))
             }
+            Command::Member(id, role) => {
+                let is_first_holder = self.generations.check(*id, 0);
+                let roster = Arc::make_mut(&mut self.roster);
+                Output::Member(is_first_holder.and_then(|()| roster.change(*id, role.clone())))
+            }
+            Command::Reuse(reuse) => {
+                let generations = Arc::make_mut(&mut self.generations);
+                Output::Member(reuse.apply(Arc::make_mut(&mut self.roster), generations))
+            }
             Command::Confirm(version) => {
                 Arc::make_mut(&mut self.versions).confirm(*version);
                 self.updates.versions = Some(self.versions.clone());
                 Output::Member(Ok(()))
             }
-            Command::Member(id, role) => Output::Member(Arc::make_mut(&mut self.roster).change(*id, role.clone())),
             Command::Compare => {
                 self.updates.marker = Some(self.index);
                 Output::Member(Ok(()))
@@ -235,7 +248,9 @@ impl StateMachine for StandIn {
         let versions = versions.into_iter().chain(self.versions.confirmed().map(Part::Confirmed));
         let time = (self.time > 0).then_some(Part::Time(self.time));
         let chunks = chunks.into_iter().map(Part::Chunk);
-        let parts = Vec::from_iter(iter::once(head).chain(versions).chain(time).chain(chunks).chain(backlog));
+        let generations = (!self.generations.is_empty()).then(|| Part::Generations(self.generations.clone()));
+        let front = iter::once(head).chain(versions).chain(time).chain(generations);
+        let parts = Vec::from_iter(front.chain(chunks).chain(backlog));
         // An image takes the place of the last commands.
         invariant!(
             self.image.is_some() || self.is_restored_by(&parts),
@@ -262,6 +277,7 @@ impl StateMachine for StandIn {
                     Arc::make_mut(&mut self.versions).confirm(*version);
                     self.updates.versions = Some(self.versions.clone());
                 }
+                Part::Generations(generations) => self.generations = generations.clone(),
                 Part::Chunk(chunk) => chunks.push(chunk.clone()),
                 Part::Backlog(commands) => commands.iter().for_each(|bytes| self.push(Tagged::plain(bytes).into())),
                 Part::TaggedBacklog(commands) => commands.iter().for_each(|command| self.push(command.clone().into())),

@@ -77,11 +77,22 @@ impl Roster {
 
     /// Returns the roster after a join, or why that cannot be.
     pub fn joined(&self, join: &Join) -> Result<Self, String> {
+        self.joined_as(self.next_id(), join)
+    }
+
+    /// Like [`joined`](Self::joined), under the next ID or that of a removed replica.
+    pub fn joined_as(&self, id: usize, join: &Join) -> Result<Self, String> {
         if join.version != self.version {
             return Err("the members have changed meanwhile".into());
         }
         let mut roster = self.clone();
-        roster.change(self.next_id(), Role::Voter(join.address.clone()))?;
+        let role = Role::Voter(join.address.clone());
+        invariant!(id == self.next_id() || self.is_removed(id), "a join must not take the ID of member {id}");
+        if self.is_removed(id) {
+            roster.set(id, role);
+        } else {
+            roster.change(id, role)?;
+        }
         join.replaces.map_or(Ok(()), |lost| roster.change(lost, Role::Removed)).map(|()| roster)
     }
 
@@ -89,22 +100,29 @@ impl Roster {
     pub fn change(&mut self, id: usize, role: Role) -> Result<(), String> {
         let next = self.next_id();
         let is_removal = role == Role::Removed;
+        let remedy = || match next {
+            ..ProcessSet::LIMIT => format!("the next ID is {next}"),
+            _ => {
+                format!("all {next} IDs were used, so open a new replica with Options::join_through, which reuses one")
+            }
+        };
         if self.is_removed(id) && !is_removal {
-            return Err(format!("replica {id} was removed, and IDs are never reused; the next ID is {next}"));
+            return Err(format!("replica {id} was removed, and a chosen ID is never reused; {}", remedy()));
         }
-        if id > next || id == next && is_removal {
-            return Err(format!("there is no replica {id}; the next ID is {next}"));
-        }
-        if id >= ProcessSet::LIMIT {
-            return Err(format!("all {} IDs of the cluster are used; move the data to a new one", ProcessSet::LIMIT));
+        if id > next || id == next && is_removal || id >= ProcessSet::LIMIT {
+            return Err(format!("there is no replica {id}; {}", remedy()));
         }
         if !matches!(role, Role::Voter(_)) && self.voters().iter().eq([Id::from(id)]) {
             return Err(format!("replica {id} is the last voter; add another first"));
         }
+        self.set(id, role);
+        Ok(())
+    }
+
+    fn set(&mut self, id: usize, role: Role) {
         self.version += 1;
         self.changes.insert(id, (self.version, role));
         invariant!(!self.voters().is_empty(), "a change of replica {id} must leave a voter");
-        Ok(())
     }
 
     /// Returns a roster with these addresses, in which all members vote.

@@ -241,14 +241,14 @@ impl Shared {
         } else if let Some(rejection) = self.members.rejection().filter(|_| view.leader.is_none()) {
             format!("{rejection} (a replica that is added later needs Options::join)")
         } else if !awaited.is_empty() {
-            let remedy = match self.id < self.members.founders() {
+            let remedy = match self.members.is_founder() {
                 true => " (if one is lost or removed, replace this replica too, or found the cluster again)",
                 false => ", and add this replica on a member",
             };
             format!(
                 "this replica is new and waits for its first contact with the replicas {awaited:?}; start them{remedy}"
             )
-        } else if !self.members.is_admitted() && self.id >= self.members.founders() {
+        } else if !self.members.is_admitted() && !self.members.is_founder() {
             "this replica is not a member yet; add it on a member".to_string()
         } else if let Some((_, obstacle)) = obstacle {
             obstacle

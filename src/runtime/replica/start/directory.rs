@@ -163,7 +163,7 @@ impl<'s, A: Application> Start<'s, A> {
     /// Starts with an empty log. Nothing depends on the program of an earlier attempt, so any other may take over.
     fn first(&mut self) -> Result<(), Error> {
         self.discard_earlier_attempt()?;
-        if self.members.id() < self.members.founders() {
+        if self.members.is_founder() {
             self.members.set(FOUNDING_VERSION, self.program.version());
         } else {
             self.members.set(AWAITS_STATE, true);

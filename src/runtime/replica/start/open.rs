@@ -14,7 +14,7 @@ use crate::runtime::replica::calls::handle::{Inputs, Replica};
 use crate::runtime::replica::calls::replicated::Replicated;
 use crate::runtime::replica::driver::Driver;
 use crate::runtime::replica::error::{Error, catch_panic};
-use crate::runtime::replica::log::actor::{Body, Indication, Readiness, Request, State, Wire, Wrapper};
+use crate::runtime::replica::log::actor::{Indication, Readiness, Request, State, Wire, Wrapper};
 use crate::runtime::replica::log::engine::{Consensus, Engine, View};
 use crate::runtime::replica::log::promises;
 use crate::runtime::replica::log::stand_in::StandIn;
@@ -127,7 +127,7 @@ async fn start_tasks<A: Application>(
     env::spawn(Driver::new(node, shared.clone(), applier, readiness, senders, program).run(inputs));
     let (inputs, watched) = (Arc::new(Inputs(sender.clone())), shared.clone());
     shared.members.set_join_handler(Arc::new(join::Server(Arc::downgrade(&inputs), Arc::downgrade(&shared))));
-    if given.replaces_lost {
+    if given.may_be_assigned() {
         env::spawn(async move {
             tokio::select! {
                 biased;
@@ -168,6 +168,7 @@ async fn start_on<E: Consensus, A: Application>(machine: A, options: Options, tc
     site.is_admitted = options.sandbox.is_some();
     site.discards_unused = options.discards_unused;
     site.restarts_founding = options.replaces_lost;
+    site.succession = options.succession;
     site.extension = Some(&Exchanges);
     let place = Arc::new((options, site));
     let (options, site) = &*place;
@@ -206,12 +207,12 @@ fn builder<E: Consensus>(
 ) -> Builder<Wrapper<E>> {
     let (founders, figures) = (shared.members.founders(), shared.figures.clone());
     let engine = E::create(StandIn::new(is_on_disk, founders), founders, *limits);
-    Node::builder(Wrapper { engine, is_on_disk, initial, backlog_limit: limits.in_flight() })
+    let generation = shared.members.generation();
+    Node::builder(Wrapper { engine, is_on_disk, initial, generation, backlog_limit: limits.in_flight() })
         .config(config.clone())
         .reserve_ids(ProcessSet::LIMIT)
-        .sending_early(|durable, message: &Wire<E::Wire>| match &message.body {
-            Body::Engine(message) => E::may_precede_save(durable, message),
-            Body::Note(_) => false,
+        .sending_early(|durable, message: &Wire<E::Wire>| {
+            message.body.engine().is_some_and(|message| E::may_precede_save(durable, message))
         })
         .checking_promises(promises::check::<E>)
         .observe_state(move |state: &State<E::State, E::Wire>| {

@@ -3,6 +3,7 @@
 use super::sandbox::Sandbox;
 use super::seed::Seed;
 use crate::quorum::ProcessSet;
+use crate::runtime::host::Succession;
 use crate::runtime::node::config::no_address;
 use crate::runtime::replica::COMMAND_LIMIT;
 use crate::runtime::replica::error::Error;
@@ -36,6 +37,8 @@ pub struct Options {
     pub(crate) replaces_lost: bool,
     /// Whether the cluster has just assigned the ID.
     pub(crate) discards_unused: bool,
+    /// Set if that is the ID of a removed replica.
+    pub(super) succession: Option<Succession>,
     pub(crate) sandbox: Option<Sandbox>,
 }
 
@@ -68,6 +71,7 @@ impl Options {
             contacts: None,
             replaces_lost: false,
             discards_unused: false,
+            succession: None,
             sandbox: None,
         }
     }
@@ -106,8 +110,9 @@ impl Options {
     /// Lets a replica with an empty directory replace the member that has its address, under a new ID. That needs a
     /// live majority without it, as [`join_through`](Self::join_through) does. Raft only.
     ///
-    /// A founder that finds no running cluster starts as a founder. If it learns later that it was wiped, it stops,
-    /// and is replaced at its next start. A directory that has data is never discarded.
+    /// A founder that finds no running cluster starts as a founder, and keeps its ID if the founding is not complete.
+    /// If it learns later that the cluster was founded with its lost directory, it stops, and is replaced at its next
+    /// start. A directory that has data is never discarded.
     pub fn replace_if_wiped(self) -> Self {
         Options { replaces_lost: true, ..self }
     }

@@ -139,6 +139,7 @@ impl Survivor {
     pub fn recover(mut self, applied: u64, members: &Members) -> DurableOf<StandIn> {
         self.machine.release(applied);
         (self.machine.index, self.machine.roster) = (self.machine.index.max(applied), Arc::new(Roster::new(1)));
+        self.machine.generations = Arc::default();
         self.machine.versions = self.machine.versions.without_reports().into();
         let recovery = Recovery { term: self.last.term, index: self.machine.index };
         tracing::warn!("{recovery}");

@@ -183,7 +183,7 @@ impl Service for Replicas {
     const ADDRESSES: Option<usize> = None;
     const MIN_MEMBERS: usize = 1;
     const BURST_CALLS: u64 = 1500;
-    const DEFECTS: &[Defect] = &[Defect::IdsRunOut];
+    const DEFECTS: &[Defect] = &[];
 
     fn founders(&self) -> usize {
         self.deployment.founders

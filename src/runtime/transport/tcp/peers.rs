@@ -35,7 +35,7 @@ pub(super) struct Shared<W> {
     pub(super) end: CancellationToken,
     pub(super) runtime: Spawner,
     peers: Mutex<BTreeMap<Id, Arc<Peer>>>,
-    /// The latest incarnation seen of each node, removed ones included: an id is never used again.
+    /// The latest incarnation seen of each node, removed ones included. Other storage under that ID resets it.
     newest: Mutex<BTreeMap<Id, watch::Sender<Incarnation>>>,
 }
 
@@ -226,9 +226,10 @@ impl Peer {
         *self.latest.borrow() == incarnation
     }
 
-    /// Waits until a later incarnation than this has been seen.
+    /// Waits until a later incarnation than this has been seen, or one of storage that has replaced it.
     pub(super) async fn outlives(&self, incarnation: Incarnation) {
-        let _ = self.latest.subscribe().wait_for(|latest| *latest > incarnation).await;
+        let is_other = |latest: &Incarnation| *latest != incarnation && *latest != Incarnation::default();
+        let _ = self.latest.subscribe().wait_for(is_other).await;
     }
 
     /// Waits until there is a common connection, or none.

@@ -26,6 +26,7 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
     mut reader: impl AsyncRead + Unpin,
     knows_control: &watch::Sender<Option<bool>>,
 ) -> Ended {
+    let store = incarnation.store();
     let is_latest = move || *peer.latest.borrow() <= incarnation;
     let incarnation = incarnation.number();
     let mut frames = Frames::new(shared.settings.frame_limit.max(control::LIMIT_MIN));
@@ -73,7 +74,7 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
                     &whole
                 }
             };
-            if frame.is_empty() || shared.known.as_ref().is_some_and(|known| known.takes_news(peer.id, frame)) {
+            if frame.is_empty() || shared.known.as_ref().is_some_and(|known| known.takes_news(peer.id, store, frame)) {
                 continue;
             }
             let decoded = shared.codec.as_ref().map_or_else(|| frame::decode(frame).ok(), |it| it.decode(frame));

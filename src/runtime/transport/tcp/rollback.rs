@@ -7,7 +7,7 @@
 
 use super::frame;
 use super::handshake::{Failure, hear, say};
-use super::storage_ids::Known;
+use super::storage_ids::{Known, StoreNumber};
 use crate::runtime::store::Moment;
 use crate::runtime::transport::counters::Refusal;
 use serde::{Deserialize, Serialize};
@@ -64,8 +64,12 @@ impl Known {
     }
 
     /// Returns `true` if the frame carries the peer's storage position or digest, and records it.
-    pub(super) fn takes_news(&self, peer: Id, frame: &[u8]) -> bool {
+    pub(super) fn takes_news(&self, peer: Id, store: Option<StoreNumber>, frame: &[u8]) -> bool {
         let is_news = frame.starts_with(&MOMENT_BEGINS);
+        // A late position of replaced storage would make its successor look like an old copy.
+        if is_news && self.others.store_of(peer) != store {
+            return true;
+        }
         if let Some((MOMENT, now)) = is_news.then(|| frame::decode(frame).ok()).flatten() {
             self.others.see(peer, now);
         }

@@ -3,7 +3,7 @@
 use super::{Description, INVALID_REQUEST, Membership, Request};
 use crate::runtime::Config;
 use crate::runtime::env::{self, BoxFuture, Tunable};
-use crate::runtime::host::{Members, Site, blocking};
+use crate::runtime::host::{Members, Site, Succession, blocking};
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::members::roster::Join;
 use crate::runtime::replica::start::options::Options;
@@ -34,9 +34,9 @@ pub(crate) async fn resolve(options: &Options, check: Check<'_>) -> Result<Optio
     let mut addresses = stored.configured();
     // Storage that was never admitted is empty, and may be discarded.
     let is_discardable = options.replaces_lost && !stored.is_admitted();
-    if is_discardable && (stored.was_refused() || is_superseded(options, stored.id()).await) {
+    if is_discardable && (stored.was_refused() || is_superseded(options, &stored).await) {
         join(options, Some(stored.id()), check).await
-    } else if options.contacts.is_none() && stored.id() == options.config.id {
+    } else if options.contacts.is_none() && stored.id() == options.config.id && stored.generation() == 0 {
         Ok(options.clone())
     } else if let Some(own) = addresses.get_mut(stored.id())
         && (own == options.address() || options.contacts.is_some())
@@ -50,23 +50,25 @@ pub(crate) async fn resolve(options: &Options, check: Check<'_>) -> Result<Optio
     }
 }
 
-/// Returns an error if a replica waits for its admission under an ID that the cluster has replaced.
+/// Returns an error if the cluster has replaced the replica. Its former peers may all have other IDs by now, so that
+/// none of them would tell it.
 pub(crate) async fn watch(options: &Options, members: &Members) -> Option<Error> {
     loop {
         sleep(4 * RETRY.get()).await;
-        if members.is_admitted() {
-            return None;
+        // A replica that was admitted before the response hears of a later removal from its peers.
+        let was_admitted = members.is_admitted();
+        let Ok(membership) = request(options, Request::Read).await else { continue };
+        if was_admitted {
+            return membership.has_removed(members).then_some(Error::Removed);
         }
-        if is_superseded(options, members.id()).await {
+        if options.replaces_lost && membership.supersedes(members, options.address()) {
             return Some(Error::LostState(format!("the cluster knows {} under another ID", options.address())));
         }
     }
 }
 
-async fn is_superseded(options: &Options, id: usize) -> bool {
-    request(options, Request::Read)
-        .await
-        .is_ok_and(|membership| membership.id_at(options.address()).is_some_and(|now| now != id))
+async fn is_superseded(options: &Options, stored: &Members) -> bool {
+    request(options, Request::Read).await.is_ok_and(|membership| membership.supersedes(stored, options.address()))
 }
 
 /// Returns `None` if the directory is empty, or its creation was interrupted.
@@ -100,20 +102,26 @@ async fn join(options: &Options, lost: Option<usize>, check: Check<'_>) -> Resul
                 continue;
             }
         };
+        if let Some(reason) = membership.refusal {
+            return Err(Error::Invalid(format!("cannot join the cluster: {reason}")));
+        }
         if let Some(description) = membership.description.take() {
             check(description).await?;
         }
         match membership.id_at(address) {
             Some(id) if lost != Some(id) && !membership.started.contains(&id) => {
+                let generation = membership.generations.of(id);
+                let succession = (generation > 0).then_some(Succession { generation, cluster: membership.cluster });
                 let options = assigned(options, id, membership.founders, membership.addresses);
-                return Ok(Options { discards_unused: true, ..options });
+                return Ok(Options { discards_unused: true, succession, ..options });
             }
             Some(id) if !options.replaces_lost => {
                 let path = options.directory.display();
                 return Err(Error::LostState(format!("{address} is replica {id}, but {path} has no storage")));
             }
             replaces => {
-                next = Some(Request::Join(Join { version: membership.version, address: address.into(), replaces }))
+                let join = Join { version: membership.version, address: address.into(), replaces };
+                next = Some(Request::Join { join, reuses_ids: true });
             }
         }
     }

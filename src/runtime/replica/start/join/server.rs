@@ -1,11 +1,13 @@
 //! The member's side of a join.
 
 use super::{Description, INVALID_REQUEST, Membership, Request};
+use crate::quorum::ProcessSet;
 use crate::runtime::env::{BoxFuture, Tunable};
-use crate::runtime::host::blocking;
+use crate::runtime::host::{Feature, blocking};
 use crate::runtime::replica::calls::handle::{Inputs, Replica};
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::command::Command;
+use crate::runtime::replica::members::reuse::Reuse;
 use crate::runtime::replica::members::roster::{Join, Role};
 use crate::runtime::replica::shared::Shared;
 use crate::runtime::replica::shared::call::{Action, Task};
@@ -20,6 +22,9 @@ use tokio::time::timeout;
 /// The time after which the caller learns why there is no progress. It is below the default timeout of a handshake.
 const TIMEOUT: Tunable<Duration> =
     Tunable::new("join timeout", Duration::from_secs(3), Duration::from_millis(750)..=Duration::from_secs(3));
+
+/// The number of IDs that a cluster uses before it prefers those of removed replicas.
+const UNUSED_FIRST: Tunable<usize> = Tunable::new("IDs before reuse", ProcessSet::LIMIT, 1..=6);
 
 /// A handle that does not keep the replica running.
 pub(crate) struct Server<O>(pub Weak<Inputs<O>>, pub Weak<Shared>);
@@ -47,9 +52,15 @@ async fn serve<O>(replica: &Replica<(), O>, request: Request) -> Result<Membersh
     let mut description = None;
     match request {
         Request::Read => {}
-        Request::Join(join) => {
+        Request::Join { join, reuses_ids } => {
             objection(replica, &join).map(Error::Invalid).map_or(Ok(()), Err)?;
-            replica.call(Action::Propose(Command::Join(Box::new(join)))).await?;
+            match command_for(shared, join, reuses_ids) {
+                Ok(command) => _ = replica.call(Action::Propose(command)).await?,
+                Err(Error::Invalid(reason)) if reuses_ids => {
+                    return Ok(Membership { refusal: Some(reason), ..membership(shared) });
+                }
+                Err(error) => return Err(error),
+            }
         }
         Request::Describe { .. } => {
             let shared = shared.clone();
@@ -57,6 +68,35 @@ async fn serve<O>(replica: &Replica<(), O>, request: Request) -> Result<Membersh
         }
     }
     Ok(Membership { description, ..membership(shared) })
+}
+
+/// Chooses the ID. The error is [`Error::Invalid`] if there is none until the operator acts.
+fn command_for(shared: &Shared, join: Join, reuses_ids: bool) -> Result<Command, Error> {
+    let view = shared.view.borrow().clone();
+    // The ID must be free in the version that the join names, even if the command then has no effect.
+    if join.version != view.roster.version {
+        return Err(Error::Unavailable("the members have changed meanwhile".into()));
+    }
+    let next = view.roster.next_id();
+    let may_reuse = reuses_ids && shared.members.has_started(Feature::Reuse);
+    let free = view.roster.free_ids(view.configuration).first().copied();
+    let limit = ProcessSet::LIMIT;
+    match free.filter(|_| may_reuse && next >= UNUSED_FIRST.get() && !view.is_changing) {
+        Some(id) => Ok(Command::Reuse(Box::new(Reuse::Join { id, join }))),
+        None if next < limit => Ok(Command::Join(Box::new(join))),
+        None if view.roster.members().len() == limit => Err(Error::Invalid(format!(
+            "it has {limit} members, which is the limit, and even a replacement needs a free ID; remove a member first"
+        ))),
+        None if !reuses_ids => Err(Error::Invalid(format!(
+            "all {limit} IDs were used, and this replica's release of Synod cannot reuse one; upgrade it"
+        ))),
+        None if !may_reuse => Err(Error::Invalid(format!(
+            "all {limit} IDs were used, and the replicas {:?} run a release of Synod that cannot reuse them; upgrade \
+             or remove those",
+            shared.members.members_without(Feature::Reuse)
+        ))),
+        None => Err(Error::Unavailable("no ID is free until a change of the members is complete".into())),
+    }
 }
 
 fn objection<O>(replica: &Replica<(), O>, join: &Join) -> Option<String> {
@@ -80,11 +120,27 @@ fn membership(shared: &Shared) -> Membership {
     let mut addresses = view.roster.addresses().applied_to(&shared.members.list().1);
     addresses.truncate(view.roster.next_id());
     let has_started = |&id: &usize| {
+        let generation = view.generations.of(id);
+        // The driver may not have told the host yet, which would report the storage of the former holder.
+        shared.members.learn_generation(id, generation);
         let is_recorded = shared.members.store_of(id.into()).is_some();
-        id < founders || id == shared.id || is_recorded || view.configuration.voters().contains(id.into())
+        id < founders && generation == 0
+            || id == shared.id
+            || is_recorded
+            || view.configuration.voters().contains(id.into())
     };
     let started = (0..addresses.len()).filter(has_started).collect();
-    Membership { founders, version: view.roster.version, addresses, started, description: None }
+    Membership {
+        founders,
+        version: view.roster.version,
+        addresses,
+        started,
+        generations: (*view.generations).clone(),
+        free: view.roster.free_ids(view.configuration),
+        cluster: shared.members.cluster(),
+        refusal: None,
+        description: None,
+    }
 }
 
 impl<O> fmt::Debug for Server<O> {
