@@ -80,7 +80,6 @@ fn new_seeds_pass() {
 #[ignore = "takes minutes; .ci/long runs it"]
 async fn the_known_defects_are_found() {
     let defects = [
-        ("IdsRunOut", "all 64 IDs"),
         ("OtherInitialValue", "the replicas differ"),
     ];
     let mut missing = Vec::new();

@@ -2,8 +2,6 @@
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Defect {
-    /// Every replacement uses up one of 64 IDs.
-    IdsRunOut,
     /// A CRDT replica with another initial value is admitted, and never converges.
     OtherInitialValue,
 }
