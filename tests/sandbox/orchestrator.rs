@@ -88,3 +88,19 @@ impl Orchestrator {
         }
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_later_member_does_not_run_on_the_volume_of_another() {
+    let mut cluster = Orchestrator::new(3);
+    assert!(cluster.settle().await);
+    cluster.crash(1).await;
+    let sandbox = &cluster.sandbox;
+    let moved = Options::new(sandbox.directory(1).join("first"), 0, [sandbox.address(3)])
+        .join_through([sandbox.address(0)])
+        .replace_if_wiped();
+    let error = cluster.open(3, moved.clone()).await.unwrap_err().to_string();
+    assert!(error.contains("belongs to replica 1") && error.contains("call add_voter"), "{error}");
+
+    cluster.pod(0).add_voter(1, sandbox.address(3)).await.unwrap();
+    assert_eq!(cluster.open(3, moved).await.unwrap().id(), 1);
+}

@@ -79,9 +79,7 @@ fn new_seeds_pass() {
 #[tokio::test(start_paused = true)]
 #[ignore = "takes minutes; .ci/long runs it"]
 async fn the_known_defects_are_found() {
-    let defects = [
-        ("OtherInitialValue", "the replicas differ"),
-    ];
+    let defects = [("OtherInitialValue", "the replicas differ")];
     let mut missing = Vec::new();
     for (defect, symptom) in defects {
         let mut runs = (0..4000).filter_map(|seed| Some((seed, scenario(seed).exposing(defect)?))).take(300);

@@ -39,15 +39,24 @@ pub(crate) async fn resolve(options: &Options, check: Check<'_>) -> Result<Optio
     } else if options.contacts.is_none() && stored.id() == options.config.id && stored.generation() == 0 {
         Ok(options.clone())
     } else if let Some(own) = addresses.get_mut(stored.id())
-        && (own == options.address() || options.contacts.is_some())
+        && (own == options.address() || may_have_moved(options, stored.id()).await)
     {
-        // The replica may have moved.
         *own = options.address().into();
         Ok(assigned(options, stored.id(), stored.founders(), addresses))
     } else {
         let (path, id, address) = (options.directory.display(), stored.id(), options.address());
-        Err(Error::Invalid(format!("{path} belongs to replica {id}, whose address is not {address}")))
+        let remedy =
+            if options.contacts.is_some() { "; if it has moved, call add_voter on a member first" } else { "" };
+        Err(Error::Invalid(format!("{path} belongs to replica {id}, whose address is not {address}{remedy}")))
     }
+}
+
+/// Under an orchestrator a machine keeps its address. Unless the cluster has recorded a move, another member's volume
+/// is mounted, and running on it would make that member look like an old copy.
+async fn may_have_moved(options: &Options, id: usize) -> bool {
+    let is_recorded = |membership: Membership| membership.id_at(options.address()) == Some(id);
+    options.contacts.is_some()
+        && (!options.replaces_lost || request(options, Request::Read).await.is_ok_and(is_recorded))
 }
 
 /// Returns an error if the cluster has replaced the replica. Its former peers may all have other IDs by now, so that
