@@ -15,6 +15,7 @@
 //! | a value that only postcard can decode, such as one with other names for reading | [`EMBEDDED`], and its postcard |
 
 mod bounded;
+mod by_encoding;
 mod de;
 mod defaults;
 mod digest;
@@ -31,6 +32,7 @@ mod specimen;
 mod tests;
 
 pub(super) use bounded::decode_bounded;
+pub use by_encoding::ByEncoding;
 pub(super) use digest::Digest;
 pub(super) use large::cbor_length;
 pub(super) use new_fields::without_new_fields;

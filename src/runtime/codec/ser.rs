@@ -1,5 +1,6 @@
 //! Serializes to CBOR.
 
+use super::by_encoding::{self, sort_flattened};
 use super::{BYTE_ARRAY, Error, SOME};
 use crate::copies;
 use crate::runtime::env::Tunable;
@@ -40,6 +41,8 @@ pub(super) struct Writer<'s> {
     held_length: Option<Option<usize>>,
     held: Vec<u8>,
     varying: Option<Range<usize>>,
+    /// Whether the canonical encoding is within a [`ByEncoding`](super::ByEncoding).
+    sorts_flattened: bool,
     limit: StackLimit,
     is_canonical: bool,
     marks_collections: bool,
@@ -58,6 +61,7 @@ impl<'s> Writer<'s> {
             held_length: None,
             held: Vec::new(),
             varying: None,
+            sorts_flattened: false,
             limit,
             is_canonical: false,
             marks_collections: false,
@@ -135,11 +139,37 @@ impl<'s> Writer<'s> {
         if self.limit.is_exceeded() {
             return Err(Error::TooDeep);
         }
-        let writer = || Writer { limit: self.limit, ..Writer::new(Vec::new(), None).canonical() };
-        let mut entries = entries.map(|entry| Ok(writer().write(&entry)?.0)).collect::<Result<Vec<_>, Error>>()?;
+        let sorts_flattened = self.sorts_flattened;
+        let writer = || Writer { limit: self.limit, sorts_flattened, ..Writer::new(Vec::new(), None).canonical() };
+        let entries = entries.map(|entry| Ok(writer().write(&entry)?.0)).collect::<Result<Vec<_>, Error>>()?;
+        self.write_sorted(entries)
+    }
+
+    fn write_sorted(&mut self, mut entries: Vec<Vec<u8>>) -> Result<(), Error> {
+        if self.sorts_flattened {
+            entries = entries.iter().map(|entry| sort_flattened(entry)).collect::<Result<_, _>>()?;
+        }
         entries.sort_unstable();
         self.item()?.array(entries.len() as u64)?;
         entries.iter().try_for_each(|entry| Ok(self.encoder.bytes(entry)?.ok()?))
+    }
+
+    /// Returns the position of a newtype's item, if its flattened fields must be sorted.
+    fn begin_newtype(&mut self, name: &str) -> Result<Option<usize>, Error> {
+        if !self.is_canonical || self.sorts_flattened || name != by_encoding::NAME {
+            return Ok(None);
+        }
+        self.release()?;
+        self.sorts_flattened = true;
+        Ok(Some(self.encoder.writer().0.len()))
+    }
+
+    fn end_newtype(&mut self, start: Option<usize>) -> Result<(), Error> {
+        let Some(start) = start else { return Ok(()) };
+        self.sorts_flattened = false;
+        let item = &mut self.encoder.writer_mut().0[start..];
+        item.copy_from_slice(&sort_flattened(item)?);
+        Ok(())
     }
 }
 
@@ -224,8 +254,10 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
         self.serialize_str(name)
     }
 
-    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _: &str, value: &T) -> Result<(), Error> {
-        self.nested(value)
+    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &str, value: &T) -> Result<(), Error> {
+        let start = self.begin_newtype(name)?;
+        self.nested(value)?;
+        self.end_newtype(start)
     }
 
     fn serialize_newtype_variant<T: Serialize + ?Sized>(
