@@ -113,6 +113,10 @@ impl<K: Data, V: Data> Crdt for LastWriter<K, V> {
     fn apply(&mut self, _dot: Dot, (key, write): Self::Update) -> Vec<Put<K, V>> {
         Vec::from_iter(self.write(&key, &write))
     }
+
+    fn edit_of((key, write): &Self::Update) -> Option<Put<K, V>> {
+        Some(Put { key: key.clone(), value: write.value.clone() })
+    }
 }
 
 impl<K: Data, V: Data> Mergeable for LastWriter<K, V> {

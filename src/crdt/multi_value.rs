@@ -97,6 +97,10 @@ impl<K: Data, V: Data> Crdt for MultiValue<K, V> {
         Vec::from_iter(self.replace(&key, siblings))
     }
 
+    fn edit_of((put, _): &Self::Update) -> Option<Put<K, V>> {
+        Some(put.clone())
+    }
+
     fn into_initial(mut self) -> Self {
         for (key, siblings) in self.0.clone().iter() {
             let mut initial = Siblings::new();

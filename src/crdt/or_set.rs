@@ -118,6 +118,10 @@ impl<T: Data> Crdt for OrSet<T> {
         membership_changes(Crdt::apply(&mut self.0, dot, (put, observed)), &|_| was_present)
     }
 
+    fn edit_of((edit, _): &Self::Update) -> Option<Edit<T>> {
+        Some(edit.clone())
+    }
+
     fn into_initial(self) -> Self {
         OrSet(self.0.into_initial())
     }

@@ -51,6 +51,14 @@ pub trait Crdt: Data {
         None
     }
 
+    /// Returns the edit from which an update was prepared, if the update shows it. The default returns `None`.
+    ///
+    /// If an update changes when it is encoded and decoded, as a key with a rounded time does, a node prepares this
+    /// edit in its place. Implement it if `prepare` looks up a part of the edit in the value.
+    fn edit_of(_update: &Self::Update) -> Option<Self::Edit> {
+        None
+    }
+
     /// Turns a value that edits have built into an initial value with the same content. A type that stores [`Dot`]s
     /// must give them the number 0, because new edits reuse the others. The default returns the value unchanged.
     fn into_initial(self) -> Self {

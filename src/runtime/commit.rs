@@ -16,7 +16,7 @@
 //! other settings, call `Node::builder(process).config(config).open_as::<Changes>(directory, name)`.
 
 use super::codec::Format;
-use super::host::Site;
+use super::host::{Setting, Site};
 use super::node::Error;
 use super::store::disk::Changes;
 use super::{Config, Handle, Node};
@@ -35,14 +35,23 @@ pub async fn open_two_phase(
     Node::builder(two_phase::process()).config(config).open_as::<Changes>(directory, "two_phase").await
 }
 
-/// Starts a node of [Paxos Commit](paxos_commit::process), under the name `paxos_commit`.
+/// Starts a node of [Paxos Commit](paxos_commit::process), under the name `paxos_commit`. The number of addresses
+/// cannot change.
 pub async fn open_paxos_commit(
     config: Config,
     directory: impl Into<PathBuf>,
 ) -> Result<Handle<Request, Indication>, Error> {
     // The builder refuses a configuration without addresses.
     let process = paxos_commit::process(config.addresses.len().max(1));
-    Node::builder(process).config(config).open_as::<Changes>(directory, "paxos_commit").await
+    let adapt = |site: &mut Site| {
+        site.founders = site.config.addresses.len();
+        // It determines the majority.
+        site.settings = vec![Setting::fixed("number of addresses", site.founders)];
+    };
+    Node::builder(process)
+        .config(config)
+        .open_with::<Changes>(directory.into(), "paxos_commit".into(), None, adapt)
+        .await
 }
 
 /// Starts a [shard and coordinator](two_phase_locking::process) of transactions, under the name `sharded`.

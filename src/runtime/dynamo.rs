@@ -15,6 +15,7 @@
 //!
 //! `examples/cart.rs` is a complete program, and `docs/systems/dynamo.md` is the guide.
 
+use super::host::{Remedy, Setting};
 use super::node::{self, CallError, Peers};
 use super::{Config, Handle, Node};
 use crate::event::Data;
@@ -26,10 +27,15 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
+const REMEDY: Remedy = Remedy("add a node with a new ID by Client::join, and remove this one by Client::leave");
+
 /// The reason why a request has failed.
 pub type Error = CallError<dynamo::Error>;
 
 /// The client of a Dynamo node in this process. Clones share the node, which stops when the last one is dropped.
+///
+/// Keys and values are stored as peers will decode them, also on this node. [`ByEncoding`](super::ByEncoding) wraps
+/// types without `Ord` or `Hash`, such as `f64`.
 ///
 /// If the future of a write is dropped, the write may still take effect.
 #[derive(Clone)]
@@ -49,7 +55,11 @@ where
     ///
     /// # Errors
     ///
-    /// See [`Builder::open`](node::Builder::open). A node that has lost its directory must be replaced under a new ID.
+    /// Returns [`node::Error::Config`] if the directory was started with other founders, quorums, tokens or another
+    /// cluster name, or with more reserved IDs. A new node with other settings starts, and its peers reject it.
+    ///
+    /// See also [`Builder::open`](node::Builder::open). A node that has lost its directory must be replaced under a new
+    /// ID.
     pub async fn open(
         dynamo: Dynamo<K, V>,
         config: Config,
@@ -57,9 +67,12 @@ where
     ) -> Result<Self, node::Error> {
         let (processes, founders) = (dynamo.processes(), dynamo.founders().len());
         let are_first = dynamo.founders().map(usize::from).eq(0..founders) && founders <= config.addresses.len();
-        let builder = Node::builder(dynamo).config(config).reserve_ids(processes);
+        let settings = settings(dynamo.shared_settings(), processes);
+        let builder = Node::builder(dynamo).config(config).reserve_ids(processes).remedy(REMEDY);
         let founders = if are_first { founders } else { 0 };
-        builder.open_encoded::<K, V>(directory.into(), "dynamo", founders).await.map(Self::new)
+        let storage = builder.open_storage::<K, V>(directory.into(), "dynamo", founders, settings, None, |_| Ok(false));
+        let (store, members, tcp) = storage.await?;
+        builder.start_encoded(members, store, tcp).await.map(Self::new)
     }
 
     /// Creates the client of a running node. The application must make no other calls to that node.
@@ -75,7 +88,7 @@ where
     ///
     /// Fails if too few replicas respond, or the node is overloaded.
     pub async fn get(&self, key: K) -> Result<(Vec<V>, Context), Error> {
-        self.admit(&key)?;
+        let key = self.admit(key)?;
         match self.call(|number| Request::Get { number, key }).await? {
             Indication::Values(_, values, context) => Ok((values, context)),
             _ => unreachable!("a read returns values"),
@@ -89,7 +102,8 @@ where
     /// See [`dynamo::Error`]. After `Unavailable` the write may still take effect, and a retry may store it twice.
     /// A value that could not be read back is refused with [`node::Error::Encoding`].
     pub async fn put(&self, key: K, value: V, context: Context) -> Result<(), Error> {
-        self.admit(&key).and(self.admit(&value))?;
+        let key = self.admit(key)?;
+        let value = self.admit(value)?;
         self.call(|number| Request::Put { number, key, value, context }).await.map(drop)
     }
 
@@ -99,7 +113,7 @@ where
     ///
     /// See [`put`](Self::put).
     pub async fn delete(&self, key: K, context: Context) -> Result<(), Error> {
-        self.admit(&key)?;
+        let key = self.admit(key)?;
         self.call(|number| Request::Delete { number, key, context }).await.map(drop)
     }
 
@@ -152,9 +166,12 @@ where
         self.node.stopped().await
     }
 
-    /// A node without a host may have neither a disk nor TCP.
-    fn admit<T: Serialize + DeserializeOwned>(&self, value: &T) -> Result<(), node::Error> {
-        self.node.host().map_or(Ok(()), |host| host.encoding().admit(value))
+    /// Returns a key or a value as peers will decode it. A node without a host may have neither a disk nor TCP.
+    fn admit<T: Serialize + DeserializeOwned>(&self, value: T) -> Result<T, node::Error> {
+        match self.node.host() {
+            Some(host) => host.encoding().admit(&value),
+            None => Ok(value),
+        }
     }
 
     async fn call(&self, request: impl FnOnce(u64) -> Request<K, V>) -> Result<Indication<V>, Error> {
@@ -164,6 +181,13 @@ where
             response => Ok(response),
         }
     }
+}
+
+fn settings(shared: Vec<(String, String)>, processes: usize) -> Vec<Setting> {
+    let mut settings = Vec::from_iter(shared.into_iter().map(|(name, value)| Setting::fixed(name, value)));
+    // With fewer IDs, the node would leave members out of its ring.
+    settings.push(Setting::rising("processes", processes as u64));
+    settings
 }
 
 impl<K, V> fmt::Debug for Client<K, V> {

@@ -14,8 +14,10 @@
 //! # }
 //! ```
 
+mod settings;
 mod values;
 
+use super::host::Remedy;
 use super::node::Error;
 use super::{Config, Encoding, Handle, Node};
 use crate::consensus::pbft::{Keys, Machine, Pbft};
@@ -24,22 +26,28 @@ use crate::quorum::Quorums;
 use crate::runtime::node::ConfigError;
 use serde::de::DeserializeOwned;
 use std::path::PathBuf;
+use std::sync::Arc;
 use values::{NamedDigests, Validated};
 
 const ALGORITHM: &str = "pbft with named digests";
+
+const REMEDY: Remedy = Remedy("start it on an empty directory with pbft::open_replacement, one replica at a time");
 
 /// Starts a process on TCP, with its data in `directory`, which is created at the first start. `config` lists the
 /// addresses of the replicas, followed by those of the other clients.
 ///
 /// A new cluster starts once all replicas have connected. A process that is only a client may lose its directory.
 ///
-/// A command that would not be decoded as an equal value, or is nested too deeply, is refused as
+/// A command is applied as it is decoded. One that cannot be read back, or is nested too deeply, is refused as
 /// [`Unsupported`](crate::consensus::replicated_log::Refusal::Unsupported), and ignored if a peer sends it.
 ///
 /// # Errors
 ///
-/// See [`Builder::open`](super::node::Builder::open). A running replica stops with [`Error::LostState`] only once more
-/// than f replicas report the loss. After that error, use [`open_replacement`].
+/// Returns [`Error::Config`] if the directory was started with other quorums, another initial state, another key of a
+/// replica or a longer checkpoint interval. A new process with other settings starts, and its peers reject it.
+///
+/// See also [`Builder::open`](super::node::Builder::open). A running replica stops with [`Error::LostState`] only once
+/// more than f replicas report the loss. After that error, use [`open_replacement`].
 pub async fn open<M, K>(
     process: Pbft<M, K>,
     config: Config,
@@ -95,13 +103,26 @@ where
     }
     config.found = config.found.filter(|_| !may_be_empty);
     let label = process.shared_settings();
-    let actor = Validated(process.map_keys(NamedDigests).durable());
+    let is_replica = config.id < replicas;
+    let mut settings = settings::of_process(&process, is_replica)?;
+    let process = process.map_keys(|keys| {
+        let keys = Arc::new(keys);
+        settings.extend(settings::of_keys(NamedDigests(keys.clone()), config.id, replicas));
+        NamedDigests(keys)
+    });
+    let actor = Validated(process.durable());
     let builder = Node::builder(actor).config(config).cluster_label(label).throttle_peers();
     let builder = if may_be_empty { builder.replaceable() } else { builder };
+    let builder = if is_replica { builder.remedy(REMEDY) } else { builder };
     // Digests and signatures cover the encoding of these types, so like keys they must never change.
-    let storage =
-        builder
-            .open_storage::<(M::Command, M::Output, M::Part), ()>(directory, ALGORITHM, replicas, None, |_| Ok(false));
+    let storage = builder.open_storage::<(M::Command, M::Output, M::Part), ()>(
+        directory,
+        ALGORITHM,
+        replicas,
+        settings,
+        None,
+        |_| Ok(false),
+    );
     let (store, members, tcp) = storage.await?;
     members.tolerate_byzantine(faulty);
     // No peer may make this process write postcard, in which some commands cannot be sent.

@@ -212,6 +212,12 @@ impl<M, K> Pbft<M, K> {
         )
     }
 
+    /// Returns the initial state and the checkpoint interval, on which the saved state depends.
+    #[doc(hidden)]
+    pub fn recorded_settings(&self) -> (&M, u64) {
+        (&self.initial, self.checkpoint_interval)
+    }
+
     /// Replaces the keys, and keeps all settings.
     #[doc(hidden)]
     pub fn map_keys<L>(self, map: impl FnOnce(K) -> L) -> Pbft<M, L> {

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 /// A node of a Dynamo cluster that maps keys `K` to values `V`. Keys and values should be cheap to clone.
 ///
-/// All nodes must have the same founders, N, cluster name and tokens, at every start.
+/// All nodes must have the same founders, quorums, cluster name and tokens, at every start.
 #[derive(Clone, Debug)]
 pub struct Dynamo<K, V> {
     pub(super) processes: usize,
@@ -164,6 +164,23 @@ impl<K, V> Dynamo<K, V> {
     /// Sets the number of open requests beyond which a node refuses new ones. The default is 65,536.
     pub fn max_requests(self, limit: NonZeroUsize) -> Self {
         Dynamo { max_requests: limit.get(), ..self }
+    }
+
+    /// Returns the name and the value of each setting that all nodes must share. Both are stored.
+    #[doc(hidden)]
+    pub fn shared_settings(&self) -> Vec<(String, String)> {
+        let founders = Vec::from_iter(self.founders().map(usize::from));
+        let mut settings = vec![
+            ("founders".into(), format!("{founders:?}")),
+            ("quorums (N, R, W)".into(), format!("({}, {}, {})", self.replicas, self.read_quorum, self.write_quorum)),
+            ("strict quorums".into(), (!self.is_sloppy).to_string()),
+            ("cluster name".into(), format!("hash {:016x}", self.cluster)),
+        ];
+        for (node, tokens) in self.tokens.iter().enumerate() {
+            let bytes = Vec::from_iter(BTreeSet::from_iter(tokens).into_iter().flat_map(|token| token.to_le_bytes()));
+            settings.push((format!("tokens (virtual nodes) of node {node}"), format!("hash {:016x}", hash(bytes))));
+        }
+        settings
     }
 
     pub(super) fn duration(&self, timer: Timer) -> Option<Duration> {

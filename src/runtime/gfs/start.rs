@@ -6,7 +6,7 @@ use super::{Address, Client, Cluster, Error, NodeHandle, NodeState, Process, Ser
 use crate::replication::gfs;
 use crate::replication::group::{Group, Layout, Storage};
 use crate::runtime::clock::ClockSource;
-use crate::runtime::host::{Exporter, Site};
+use crate::runtime::host::{Exporter, Remedy, Site};
 use crate::runtime::store::disk::{Changes, sync_parent};
 use crate::runtime::store::{Disk, Store as _};
 use crate::runtime::transport::tcp::Tcp;
@@ -16,6 +16,9 @@ use stateright::actor::Actor;
 use std::path::Path;
 use std::{fs, io};
 use tokio::net::TcpListener;
+
+/// For a master or a shadow.
+const REMEDY: Remedy = Remedy("start it on a replacement that the leading master writes with export_replica");
 
 type Store = Disk<<Process as Actor>::Storage, Changes>;
 
@@ -195,7 +198,7 @@ impl Cluster {
         // Nodes of 28eb5bf0 accept only the default cluster name in a handshake, so the hosts compare the real one.
         let config = Config { found: self.found, ..Config::new(node, self.addresses().map(Address::control)) };
         let builder = Node::builder(Group::raft(role, &layout, node.into())).config(config).observe_state(observer);
-        let builder = builder.cluster_label(owner.cluster.clone());
+        let builder = builder.cluster_label(owner.cluster.clone()).remedy(REMEDY);
         if may_create {
             let found = |site: &mut Site| (site.founders, site.owner.cluster) = (self.masters.len(), owner.cluster);
             return Ok(builder.open_with::<Changes>(directory, owner.algorithm, Some(control), found).await?);

@@ -154,7 +154,7 @@ impl Introductions for Members {
         let (peer, Ok(theirs)) = (usize::from(peer), serde_json::from_slice(introduction)) else { return false };
         // Any node may dial, with any ID, so only the introductions of peers are kept.
         let is_peer = self.peer_addresses().get(peer).is_some_and(|address| !address.is_empty());
-        let objection = self.objection(peer, &theirs);
+        let objection = self.objection(peer, &theirs).or_else(|| self.compare_settings(&theirs.application));
         self.note_standing(peer, theirs.founding.as_ref());
         if objection.is_none() {
             if let Some(standing) = &theirs.founding {

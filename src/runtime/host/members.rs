@@ -7,7 +7,7 @@
 use super::founding::Hearing;
 use super::identity::Introduction;
 use super::record::{Record, Stage};
-use super::{Changes, lock};
+use super::{Changes, Setting, lock};
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
 use crate::runtime::Encoding;
@@ -74,6 +74,8 @@ pub(super) struct Live {
     pub first_client: Option<usize>,
     /// Fields of the program that peers see in place of the recorded ones.
     pub announced: Map<String, Value>,
+    /// The settings of this start on which all nodes must agree.
+    pub settings: Arc<[Setting]>,
     /// The peer that has rejected this node's storage.
     pub refused_by: Option<usize>,
     /// The number of founders that may report a loss falsely, if peers may be Byzantine.

@@ -31,6 +31,9 @@
 //! cluster has the same name, and both nodes keep running. Two nodes that have met the same storage belong to the same
 //! cluster. A cluster without founders, such as that of a CRDT, has no other identity.
 //!
+//! The settings on which all nodes must agree, such as an initial value, quorum sizes and keys, belong to the identity
+//! too. A directory refuses to open with others, and peers reject a new node that has others.
+//!
 //! # Lost disks
 //!
 //! A node that has forgotten its promises fails with [`LostState`](super::node::Error::LostState).
@@ -61,13 +64,16 @@ mod fallback;
 mod features;
 mod founding;
 mod identity;
+mod initial_value;
 mod invariants;
 mod members;
 #[cfg(all(test, checkers))]
 mod model;
 mod reconciler;
 mod record;
+mod remedy;
 mod replacement;
+mod settings;
 mod site;
 mod supervisor;
 #[cfg(test)]
@@ -85,8 +91,11 @@ pub use {
     supervisor::Policy,
 };
 
+pub(super) use initial_value::InitialValue;
 pub(super) use members::{Extension, View};
+pub(super) use remedy::Remedy;
 pub(super) use replacement::Exporter;
+pub(super) use settings::Setting;
 pub(super) use site::{Site, blocking};
 pub(super) use supervisor::Supervisor;
 

@@ -6,7 +6,7 @@
 use super::decisions::may_create;
 use super::founding::Founding;
 use super::record::{Record, Stage};
-use super::{Changes, Extension, Members, micros};
+use super::{Changes, Extension, Members, Setting, micros};
 use crate::runtime::Config;
 use crate::runtime::codec::Format;
 use crate::runtime::env::{self, Tunable, fs, thread};
@@ -52,6 +52,8 @@ pub(in crate::runtime) struct Site {
     pub restarts_founding: bool,
     /// The types of the application's keys and values.
     pub types: Option<Format>,
+    /// The settings on which all nodes must agree.
+    pub settings: Vec<Setting>,
     file: PathBuf,
     pub config: Config,
 }
@@ -75,6 +77,7 @@ impl Site {
             discards_unused,
             restarts_founding: false,
             types: None,
+            settings: Vec::new(),
             config,
         }
     }

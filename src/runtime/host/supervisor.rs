@@ -3,7 +3,7 @@
 
 use super::fallback::Fallback;
 use super::record::Stage;
-use super::{Members, Site, lock};
+use super::{Members, Remedy, Site, lock};
 use crate::quorum::ProcessSet;
 use crate::runtime::Config;
 use crate::runtime::env::{self, Tunable, fs, thread::spawn_blocking};
@@ -36,14 +36,20 @@ const CLOSING: Tunable<Duration> =
 pub struct Policy {
     stops_when_refused: bool,
     stops_when_deleted: bool,
+    /// `None` if the program gives its own advice.
+    remedy: Option<Remedy>,
 }
 
 impl Policy {
     /// The server reports both through its health check.
-    pub const SERVER: Policy = Policy { stops_when_refused: false, stops_when_deleted: false };
+    pub const SERVER: Policy = Policy { stops_when_refused: false, stops_when_deleted: false, remedy: None };
     /// A replica whose files are deleted can still write a backup.
-    pub(in crate::runtime) const REPLICA: Policy = Policy { stops_when_refused: true, stops_when_deleted: false };
-    pub(in crate::runtime) const NODE: Policy = Policy { stops_when_refused: true, stops_when_deleted: true };
+    pub(in crate::runtime) const REPLICA: Policy =
+        Policy { stops_when_refused: true, stops_when_deleted: false, remedy: None };
+
+    pub(in crate::runtime) fn node(remedy: Remedy) -> Policy {
+        Policy { stops_when_refused: true, stops_when_deleted: true, remedy: Some(remedy) }
+    }
 }
 
 pub(in crate::runtime) struct Supervisor {
@@ -90,8 +96,13 @@ impl Supervisor {
         self.members.audit("the admission", |saved| saved.stage == Stage::Admitted);
     }
 
-    /// Waits until the node must stop because it has lost data, and returns the evidence.
+    /// Waits until the node must stop because it has lost data, and returns the evidence with the remedy.
     pub async fn lost(&self) -> String {
+        let evidence = self.evidence_of_loss().await;
+        self.policy.remedy.map(|remedy| remedy.after(&evidence)).unwrap_or(evidence)
+    }
+
+    async fn evidence_of_loss(&self) -> String {
         let mut changes = self.members.subscribe();
         loop {
             let (refused_by, path) = (self.members.live().refused_by, self.members.directory.display());

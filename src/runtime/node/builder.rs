@@ -23,7 +23,7 @@ use crate::crash_stop;
 use crate::event::Module;
 use crate::random::Random;
 use crate::runtime::env::{self, Tunable, invariant};
-use crate::runtime::host::{Members, Policy, Site, Supervisor, blocking};
+use crate::runtime::host::{Members, Policy, Remedy, Site, Supervisor, blocking};
 use crate::runtime::record::{Saving, Scribe, Tape};
 use crate::runtime::store::Owner;
 use crate::runtime::transport::Identity;
@@ -77,6 +77,7 @@ struct Parts<A: Module> {
     save_timeout: Option<Duration>,
     host: Option<(Arc<Members>, Policy)>,
     cluster_label: Option<String>,
+    remedy: Remedy,
 }
 
 impl<A: Module> Builder<A> {
@@ -98,6 +99,7 @@ impl<A: Module> Builder<A> {
             save_timeout: None,
             host: None,
             cluster_label: None,
+            remedy: Remedy::NONE,
         };
         Builder { parts, transport: OverTcp, store: Volatile }
     }
@@ -173,6 +175,7 @@ impl<A: Module, T, S> Builder<A, T, S> {
     /// first starts on a directory.
     pub fn replaceable(mut self) -> Self {
         self.parts.is_replaceable = true;
+        self.parts.remedy = Remedy::EMPTY_DIRECTORY;
         self
     }
 
@@ -318,7 +321,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
                 let members = blocking(move || Site::adopt(&directory, owner, config, parts.is_replaceable));
                 let members = Arc::new(members.await??);
                 tcp.set_host(members.store(), history, members.clone());
-                Some((members, Policy::NODE))
+                Some((members, Policy::node(parts.remedy)))
             }
             (host, ..) => host,
         };

@@ -1,15 +1,22 @@
 //! The check of an application's keys and values, before they reach a node.
 
 use super::Error;
-use crate::runtime::Encoding;
 use crate::runtime::env::stack;
+use crate::runtime::{Encoding, codec};
 use serde::{Serialize, de::DeserializeOwned};
 use std::any::type_name;
 
 impl Encoding {
-    /// Refuses a key or a value that a node could not store. Messages and saves nest it further.
-    pub(in crate::runtime) fn admit<T: Serialize + DeserializeOwned>(self, value: &T) -> Result<(), Error> {
+    /// Returns a key or a value as peers will decode it, or refuses it if a node could not store it. Messages and saves
+    /// nest it further.
+    pub(in crate::runtime) fn admit<T: Serialize + DeserializeOwned>(self, value: &T) -> Result<T, Error> {
         let refusal = |error| Error::Encoding(format!("cannot store a {}: {error}", type_name::<T>()));
-        stack::with_margin(|| self.encode(value)).map(drop).map_err(refusal)
+        let bytes = stack::with_margin(|| self.encode(value)).map_err(refusal)?;
+        codec::decode(&self.embed(bytes)).map_err(refusal)
+    }
+
+    /// Returns a value as peers will decode it. It can differ, for example if the type stores a time in milliseconds.
+    pub(in crate::runtime) fn decoded<T: Serialize + DeserializeOwned>(self, value: &T) -> Result<T, codec::Error> {
+        codec::decode(&self.embed(self.encode(value)?))
     }
 }

@@ -35,7 +35,7 @@ pub enum Error {
     /// processes. The node has sent nothing.
     CrashStop(String),
     /// The node has lost data that it had acknowledged: its [directory](crate::runtime::host) is empty, incomplete,
-    /// deleted or an old copy. The text gives the evidence.
+    /// deleted or an old copy. The text gives the evidence, and the remedy that the node's handle has.
     LostState(String),
     /// No replacement for another node was written. The text gives the reason.
     Export(String),
@@ -91,11 +91,7 @@ impl fmt::Display for Error {
                 "cannot restart this node: {algorithm} assumes crash-stop processes and has lost its state; leave the \
                  node down, start all nodes with new storage, or use an algorithm that recovers"
             ),
-            Error::LostState(evidence) => write!(
-                f,
-                "this node has lost data: {evidence}; start it on its current directory if that still exists, or else \
-                 replace it with a node that has a new ID, or in Spanner and GFS with a replica that the leader exports"
-            ),
+            Error::LostState(text) => write!(f, "this node has lost data: {text}"),
             Error::Export(reason) => f.write_str(reason),
             Error::Store(error) => write!(f, "storage failed: {error}"),
             Error::Suspended(error) => {

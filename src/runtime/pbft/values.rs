@@ -13,10 +13,11 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::hash::Hash;
 use std::slice;
+use std::sync::Arc;
 
 /// Keys whose digests cover the names of fields and variants. Without them, two values of an untagged enum, or of a
 /// struct that skips fields, can have the same digest, and a primary could have replicas execute different batches.
-pub(super) struct NamedDigests<K>(pub K);
+pub(super) struct NamedDigests<K>(pub Arc<K>);
 
 impl<K: Digests> Digests for NamedDigests<K> {
     fn digest<T: Serialize + Hash>(&self, value: &T) -> Digest {
@@ -37,7 +38,8 @@ impl<K: Signatures<Digest>> Signatures<Digest> for NamedDigests<K> {
     }
 }
 
-/// A process that receives only commands that it can save and relay. A failed save would stop every replica.
+/// A process that receives only commands that it can save and relay. A failed save would stop every replica. It submits
+/// the application's commands as its peers will decode them.
 pub(super) struct Validated<M, K>(pub DurablePbft<M, K>);
 
 impl<M: Machine<Command: DeserializeOwned>, K: Keys> Actor for Validated<M, K> {
@@ -51,10 +53,10 @@ impl<M: Machine<Command: DeserializeOwned>, K: Keys> Actor for Validated<M, K> {
         delegate(out, |effects| self.0.on_start(id, storage, effects))
     }
 
-    fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
-        match &event {
+    fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, mut event: Self::Msg, out: &mut Out<Self>) {
+        match &mut event {
             Event::Request(request) => {
-                if let Err(error) = commands_of(request).iter().try_for_each(check) {
+                if let Err(error) = commands_of(request).iter_mut().try_for_each(replace_with_decoded) {
                     tracing::error!("cannot encode a command: {error}");
                     for offset in 0..commands_of(request).len() as u64 {
                         let number = request.number().wrapping_add(offset);
@@ -83,11 +85,11 @@ impl<M: Machine<Command: DeserializeOwned>, K: Keys> Actor for Validated<M, K> {
     }
 }
 
-fn commands_of<C>(request: &log::Request<C>) -> &[C] {
+fn commands_of<C>(request: &mut log::Request<C>) -> &mut [C] {
     match request {
-        log::Request::Propose { command, .. } | log::Request::Read { query: command, .. } => slice::from_ref(command),
+        log::Request::Propose { command, .. } | log::Request::Read { query: command, .. } => slice::from_mut(command),
         log::Request::ProposeAll { commands, .. } => commands,
-        _ => &[],
+        _ => &mut [],
     }
 }
 
@@ -98,8 +100,21 @@ fn are_valid<C: Serialize + DeserializeOwned + Eq, S>(requests: &[Signed<Request
 
 /// Each command is checked alone, so that the verdict is the same in a request and in a batch.
 fn check<C: Serialize + DeserializeOwned + Eq>(command: &C) -> Result<(), codec::Error> {
-    let bytes = stack::with_margin(|| Encoding::Cbor.encode(command))?;
-    if codec::decode::<C>(&bytes)? == *command { Ok(()) } else { Err(codec::Error::changed()) }
+    if decoded(command)? == *command { Ok(()) } else { Err(codec::Error::changed()) }
+}
+
+fn replace_with_decoded<C: Serialize + DeserializeOwned + Eq>(command: &mut C) -> Result<(), codec::Error> {
+    let decoded = decoded(command)?;
+    if decoded != *command {
+        // Peers ignore a command that changes each time it is decoded.
+        check(&decoded)?;
+    }
+    *command = decoded;
+    Ok(())
+}
+
+fn decoded<C: Serialize + DeserializeOwned>(command: &C) -> Result<C, codec::Error> {
+    codec::decode(&stack::with_margin(|| Encoding::Cbor.encode(command))?)
 }
 
 fn delegate<M: Machine<Command: DeserializeOwned>, K: Keys, T>(
@@ -151,7 +166,7 @@ mod tests {
     }
 
     fn keys(id: usize) -> NamedDigests<Ideal> {
-        NamedDigests(Ideal(id.into()))
+        NamedDigests(Ideal(id.into()).into())
     }
 
     fn process(id: usize) -> Validated<Sink, NamedDigests<Ideal>> {

@@ -133,7 +133,18 @@ impl<K: Storable, V: Storable> Client<K, V> {
         self.snapshot(keys.into_iter().collect(), Some(timestamp)).await
     }
 
+    /// The result has the caller's keys, although the servers know them as they are decoded.
     async fn snapshot(&self, keys: BTreeSet<K>, at: Option<Duration>) -> Result<Snapshot<K, V>, Error> {
+        let stored_keys = Vec::from_iter(keys.iter().map(|key| self.stored_key(key)));
+        let mut snapshot = self.read_stored(stored_keys.iter().cloned().collect(), at).await?;
+        if !keys.iter().eq(&stored_keys) {
+            let values = stored_keys.iter().map(|key| snapshot.values.get(key).cloned().flatten());
+            snapshot.values = keys.into_iter().zip(values).collect();
+        }
+        Ok(snapshot)
+    }
+
+    async fn read_stored(&self, keys: BTreeSet<K>, at: Option<Duration>) -> Result<Snapshot<K, V>, Error> {
         let (number, now) = self.number_and_time()?;
         match self.call(number, Request::ReadOnly { number, now, keys, at, replica: self.replica }).await? {
             Indication::Snapshot(_, timestamp, values) => Ok(Snapshot { timestamp, values }),
@@ -141,20 +152,32 @@ impl<K: Storable, V: Storable> Client<K, V> {
         }
     }
 
-    /// Refuses a key or a value that the servers could not store.
-    pub(super) async fn admit(&self, key: &K, value: &Option<V>) -> Result<(), Error> {
-        let admit = |encoding: Encoding| encoding.admit(key).and_then(|()| encoding.admit(value));
-        let uses_cbor = || self.shared.uses_cbor.load(Ordering::Relaxed);
-        if !uses_cbor() {
-            let Err(refusal) = admit(Encoding::Postcard) else { return Ok(()) };
+    /// Returns a key as the servers will decode it. The transport reports one that it cannot send.
+    fn stored_key(&self, key: &K) -> K {
+        let in_postcard = if self.uses_cbor() { None } else { Encoding::Postcard.decoded(key).ok() };
+        in_postcard.or_else(|| Encoding::Cbor.decoded(key).ok()).unwrap_or_else(|| key.clone())
+    }
+
+    /// Returns a key and a value as the servers will decode them, or refuses what they could not store.
+    pub(super) async fn admit(&self, key: K, value: Option<V>) -> Result<(K, Option<V>), Error> {
+        let admit = |encoding: Encoding| Ok::<_, Error>((encoding.admit(&key)?, encoding.admit(&value)?));
+        if !self.uses_cbor() {
+            let refusal = match admit(Encoding::Postcard) {
+                Ok(decoded) => return Ok(decoded),
+                Err(refusal) => refusal,
+            };
             // Any response shows the encoding, and a server stores nothing of this request.
-            admit(Encoding::Cbor)?;
-            self.read_only([key.clone()]).await?;
-            if !uses_cbor() {
-                return Err(refusal.into());
+            let (key, _) = admit(Encoding::Cbor)?;
+            self.read_stored([key].into(), None).await?;
+            if !self.uses_cbor() {
+                return Err(refusal);
             }
         }
-        Ok(admit(Encoding::Cbor)?)
+        admit(Encoding::Cbor)
+    }
+
+    fn uses_cbor(&self) -> bool {
+        self.shared.uses_cbor.load(Ordering::Relaxed)
     }
 
     /// Runs a commit that writes this many bytes, once the window has room.

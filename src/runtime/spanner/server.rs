@@ -3,7 +3,7 @@
 use super::{Error, Options, Storable, Task};
 use crate::consensus::replicated_log::Piece;
 use crate::replication::group::{self, Codec, CodecOf, Group};
-use crate::runtime::host::{Exporter, Members, Site, blocking, micros};
+use crate::runtime::host::{Exporter, Members, Remedy, Setting, Site, blocking, micros};
 use crate::runtime::node::{self, Config as NodeConfig, Peers};
 use crate::runtime::store::{Disk, Owner, disk::CborChanges};
 use crate::runtime::{Encoding, Handle, codec};
@@ -27,6 +27,8 @@ type Store<K, V> = Disk<Saved<K, V>, CborChanges>;
 
 const READINGS_PER_LEASE: u32 = 10;
 
+const REMEDY: Remedy = Remedy("start it on a replacement that the leader of its shard writes with export_replica");
+
 /// A running server. It stops when it is dropped.
 pub struct Server {
     node: Handle<Reading, Leading>,
@@ -44,8 +46,10 @@ impl Server {
     /// # Errors
     ///
     /// Returns an error if the options are invalid, if the directory is damaged or belongs to another server or layout,
-    /// or if the port cannot be bound. A server that has lost its directory fails with [`node::Error::LostState`], now
-    /// or once a peer is up; [`export_replica`](Self::export_replica) replaces it.
+    /// if it was started with another lease, lifetime, retention or batch size, or if the port cannot be bound.
+    ///
+    /// A server that has lost its directory fails with [`node::Error::LostState`], now or once a peer is up;
+    /// [`export_replica`](Self::export_replica) replaces it.
     pub async fn open<K: Storable, V: Storable>(
         config: Config<K>,
         options: Options,
@@ -101,7 +105,8 @@ impl Server {
         let (clock, exporter) = (options.clock.clone().max_error(config.max_clock_error()), Exporter::default());
         let (settings, observer) = (options.node.clone(), exporter.clone());
         let (builder, tcp) = options.builder(actor, config.servers()).await?;
-        let builder = builder.sending_early(|durable, message| {
+        let shared = Vec::from(config.shared_settings().map(|(name, value)| Setting::fixed(name, value)));
+        let builder = builder.remedy(REMEDY).sending_early(|durable, message| {
             let Either::Second(message) = message else { return false };
             Log::<K, V>::may_precede_save(durable.and_then(|storage| storage.log()), message)
         });
@@ -113,7 +118,8 @@ impl Server {
         let (store, members, tcp) = match store {
             Some(mut store) => {
                 let (directory, owner) = (Site::existing_storage_in(directory), owner(&config, &settings));
-                let members = blocking(move || Site::adopt(&directory, owner, settings, false)).await??;
+                let has_data = store.found.is_some();
+                let members = blocking(move || adopt(&directory, owner, settings, shared, has_data)).await??;
                 store.converts = members.wants_cbor();
                 (store, Arc::new(members), tcp)
             }
@@ -123,6 +129,7 @@ impl Server {
                         directory.into(),
                         &algorithm,
                         config.servers(),
+                        shared,
                         Some(tcp),
                         check_snapshot::<K, V>,
                     )
@@ -205,6 +212,20 @@ impl<T: Serialize + DeserializeOwned> Codec<T> for Snapshots {
     fn decode(&self, bytes: &[u8]) -> Result<T, String> {
         codec::decode(bytes).map_err(|error| error.to_string())
     }
+}
+
+/// Opens or creates the member record for a directory that [`Server::create`] has made.
+fn adopt(
+    directory: &Path,
+    owner: Owner,
+    config: NodeConfig,
+    settings: Vec<Setting>,
+    has_data: bool,
+) -> Result<Members, node::Error> {
+    let members = Site::adopt(directory, owner, config, false)?;
+    members.adopt_settings(settings, has_data)?;
+    members.save().map_err(|error| node::Error::Store(Arc::new(error)))?;
+    Ok(members)
 }
 
 /// Fails if the shard could not restore its snapshot in CBOR. Returns whether the snapshot is in postcard instead.

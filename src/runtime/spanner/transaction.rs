@@ -47,6 +47,7 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     ///
     /// Returns an error if the transaction was aborted, or the shard is unavailable.
     pub async fn read(&mut self, key: K) -> Result<Option<V>, Error> {
+        let (key, _) = self.admit(key, None).await?;
         let request = if self.written.contains(&digest(&key)) { Request::ReadForUpdate } else { Request::Read };
         self.value(request(self.number, key)).await
     }
@@ -58,6 +59,7 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     ///
     /// See [`read`](Self::read).
     pub async fn read_for_update(&mut self, key: K) -> Result<Option<V>, Error> {
+        let (key, _) = self.admit(key, None).await?;
         self.value(Request::ReadForUpdate(self.number, key)).await
     }
 
@@ -75,9 +77,10 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     /// Returns an error if the transaction was aborted, or its writes exceed [`WRITE_LIMIT`](spanner::WRITE_LIMIT).
     /// A value that could not be read back in the database's [encoding](crate::runtime::Encoding) is refused.
     pub async fn write(&mut self, key: K, value: V) -> Result<(), Error> {
+        let (key, value) = self.admit(key, Some(value)).await?;
         self.written.insert(digest(&key));
         self.written_bytes += size::of(&(&key, &value));
-        self.call(Request::Write(self.number, key, Some(value))).await.map(drop)
+        self.call(Request::Write(self.number, key, value)).await.map(drop)
     }
 
     /// Removes `key`.
@@ -86,6 +89,7 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     ///
     /// See [`Transaction::write`].
     pub async fn delete(&mut self, key: K) -> Result<(), Error> {
+        let (key, _) = self.admit(key, None).await?;
         self.written.insert(digest(&key));
         self.call(Request::Write(self.number, key, None)).await.map(drop)
     }
@@ -115,14 +119,17 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
         Ok(timestamp)
     }
 
+    /// Returns a key and a value as the servers will decode them, so that the transaction reads what it will commit.
+    async fn admit(&self, key: K, value: Option<V>) -> Result<(K, Option<V>), Error> {
+        match self.failure {
+            Some(failure) => Err(failure.into()),
+            None => self.client.admit(key, value).await,
+        }
+    }
+
     async fn call(&mut self, request: Request<K, V>) -> Result<Indication<K, V>, Error> {
         if let Some(failure) = self.failure {
             return Err(failure.into());
-        }
-        match &request {
-            Request::Write(_, key, value) => self.client.admit(key, value).await?,
-            Request::Read(_, key) | Request::ReadForUpdate(_, key) => self.client.admit(key, &None).await?,
-            _ => {}
         }
         // This remains if the call is cancelled.
         self.failure = Some(spanner::Error::NotOpen);

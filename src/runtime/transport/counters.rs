@@ -80,9 +80,7 @@ impl Display for Refusal {
             Refusal::Malformed => "message cannot be decoded",
             Refusal::Silent => "nothing received within the idle timeout",
             Refusal::Stalled => "the peer read nothing within the write timeout",
-            Refusal::Store => {
-                "the node's storage was replaced or is an old copy; replace it with a new node that has a new ID"
-            }
+            Refusal::Store => "the node's storage was replaced or is an old copy; its own error names the remedy",
         })
     }
 }

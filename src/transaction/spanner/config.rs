@@ -147,6 +147,18 @@ impl<K> Config<K> {
         self.lease
     }
 
+    /// Returns the name and the value of each setting that the replicated state depends on. Both are stored.
+    #[doc(hidden)]
+    pub fn shared_settings(&self) -> [(&'static str, String); 4] {
+        let seconds = |duration: Duration| format!("{} s", duration.as_secs_f64());
+        [
+            ("lease", seconds(self.lease)),
+            ("lifetime", seconds(self.lifetime)),
+            ("retention", seconds(self.retention)),
+            ("batch", self.batch.to_string()),
+        ]
+    }
+
     pub(super) fn shard_of(&self, key: &K) -> Result<usize, Error> {
         Some((self.shard_of)(key)).filter(|shard| *shard < self.shards).ok_or(Error::NoShard)
     }

@@ -6,7 +6,7 @@
 //! each edit had reached both before the next.
 
 use super::fixtures::Fixture;
-use crate::cluster::bounded;
+use crate::cluster::{bounded, simulated};
 use serde::{Serialize, de::DeserializeOwned};
 use std::time::Duration;
 use synod::crdt::counter::PnCounter;
@@ -74,4 +74,30 @@ fn splice(index: usize, delete: usize, insert: &str) -> Splice {
 async fn a_text_continues() {
     let edits = [splice(0, 3, "milk"), splice(11, 5, " now")];
     continues("text", Text::to_string, "tea or café time!", edits, "milk or café now!").await
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_directory_adopts_its_initial_value_and_forgets_a_wrong_one_that_a_peer_disputes() {
+    simulated(async {
+        let fixture = Fixture::new("d3515266", "set", 2);
+        let open = async |id, initial: &[&str]| {
+            let initial = OrSet::from_iter(initial.iter().map(|element| element.to_string()));
+            Replica::open(initial, fixture.config(id, None), fixture.path(id)).await
+        };
+        let is_refused = async |id| open(id, &["cake"]).await.is_err_and(|it| it.to_string().contains("initial value"));
+        open(0, &[]).await.unwrap().shutdown().await.unwrap();
+        assert!(is_refused(0).await);
+
+        let first = open(0, &[]).await.unwrap();
+        first.edit(Edit::Add("jam".into())).await.unwrap();
+        for (initial, is_accepted) in [(&["cake"][..], false), (&[], true)] {
+            let second = open(1, initial).await.unwrap();
+            tokio::time::sleep(Duration::from_secs(5)).await;
+            assert_eq!(second.read().await.unwrap().contains(&"jam".into()), is_accepted);
+            second.shutdown().await.unwrap();
+        }
+        first.shutdown().await.unwrap();
+        assert!(is_refused(0).await && is_refused(1).await);
+    })
+    .await
 }

@@ -3,7 +3,7 @@
 use super::{Builder, in_runtime};
 use crate::event::Module;
 use crate::runtime::codec::{Format, check_postcard};
-use crate::runtime::host::{self, Members, Policy};
+use crate::runtime::host::{self, Members, Policy, Remedy, Setting};
 use crate::runtime::node::transport_source::PortSource;
 use crate::runtime::node::{Config, ConfigError, Error, Handle, Named, OverTcp};
 use crate::runtime::store::disk::{CborChanges, Form, Whole};
@@ -12,6 +12,7 @@ use crate::runtime::transport::tcp::{CborTcp, Settings, Tcp};
 use crate::runtime::{Encoding, Transport};
 use serde::{Serialize, de::DeserializeOwned};
 use std::any::TypeId;
+use std::mem::take;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -92,27 +93,14 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
         tcp: Option<Tcp>,
         adapt: impl FnOnce(&mut host::Site),
     ) -> Result<Handle<A::Request, A::Indication>, Error> {
-        let (store, members, tcp) =
-            open_site::<A::Storage, F>(self.site(directory, algorithm, adapt)?, tcp, |_| Ok(false)).await?;
-        self.on_host(members, store, tcp, Policy::NODE, |tcp| tcp).start().await
+        let remedy = self.parts.remedy;
+        let site = self.site(directory, algorithm, adapt)?;
+        let (store, members, tcp) = open_site::<A::Storage, F>(site, tcp, remedy, |_| Ok(false)).await?;
+        self.on_host(members, store, tcp, Policy::node(remedy), |tcp| tcp).start().await
     }
 
-    /// Starts a node that stores the application's keys `K` and values `V` in the cluster's encoding.
-    pub(in crate::runtime) async fn open_encoded<K: Serialize + DeserializeOwned, V: Serialize + DeserializeOwned>(
-        self,
-        directory: PathBuf,
-        algorithm: &str,
-        founders: usize,
-    ) -> Result<Handle<A::Request, A::Indication>, Error>
-    where
-        A::Storage: Patch,
-    {
-        let (store, members, tcp) =
-            self.open_storage::<K, V>(directory, algorithm, founders, None, |_| Ok(false)).await?;
-        self.start_encoded(members, store, tcp).await
-    }
-
-    /// The first half of [`open_encoded`](Self::open_encoded). It binds the port unless that is given.
+    /// Opens the storage of a node that keeps the application's keys `K` and values `V` in the cluster's encoding, for
+    /// [`start_encoded`](Self::start_encoded). It binds the port unless that is given.
     /// `check_embedded` decodes the values that the storage holds as bytes, before anything is written. It returns
     /// whether a conversion has left them in postcard, in which their type must not change.
     pub(in crate::runtime) fn open_storage<K: Serialize + DeserializeOwned, V: Serialize + DeserializeOwned>(
@@ -120,20 +108,26 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
         directory: PathBuf,
         algorithm: &str,
         founders: usize,
+        settings: Vec<Setting>,
         tcp: Option<Tcp>,
         check_embedded: fn(&A::Storage) -> Result<bool, String>,
     ) -> impl Future<Output = Result<(Disk<A::Storage, CborChanges>, Arc<Members>, Tcp), Error>> + use<A, K, V>
     where
         A::Storage: Patch,
     {
-        let adapt = |site: &mut host::Site| (site.founders, site.types) = (founders, Some(Format::of::<K, V>()));
+        let adapt = |site: &mut host::Site| {
+            site.founders = founders;
+            site.types = Some(Format::of::<K, V>());
+            site.settings = settings;
+        };
+        let remedy = self.parts.remedy;
         let site = self.site(directory, algorithm.into(), adapt);
         async move {
             let site = site?;
             if site.config.encoding == Some(Encoding::Postcard) {
                 check_postcard::<K>().and(check_postcard::<V>()).map_err(Error::Encoding)?;
             }
-            open_site(site, tcp, check_embedded).await
+            open_site(site, tcp, remedy, check_embedded).await
         }
     }
 
@@ -146,7 +140,8 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
     where
         A::Storage: Patch,
     {
-        self.on_host(members, store, tcp, Policy::NODE, CborTcp::new).start().await
+        let policy = Policy::node(self.parts.remedy);
+        self.on_host(members, store, tcp, policy, CborTcp::new).start().await
     }
 
     fn site(
@@ -204,6 +199,12 @@ impl<A: Module, T, S> Builder<A, T, S> {
         self.parts.cluster_label = Some(label);
         self
     }
+
+    /// Sets what an error advises if the node has lost its data.
+    pub(in crate::runtime) fn remedy(mut self, remedy: Remedy) -> Self {
+        self.parts.remedy = remedy;
+        self
+    }
 }
 
 /// Copies a port's own settings into the configuration, which is the only place where the host looks. Neither may
@@ -220,8 +221,9 @@ fn adopt_settings(config: &mut Config, port: &Tcp) -> Result<(), ConfigError> {
 }
 
 async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>(
-    site: host::Site,
+    mut site: host::Site,
     tcp: Option<Tcp>,
+    remedy: Remedy,
     check_embedded: fn(&S) -> Result<bool, String>,
 ) -> Result<(Disk<S, F>, Arc<Members>, Tcp), Error> {
     if !F::SUPPORTS_CBOR && site.config.encoding == Some(Encoding::Cbor) {
@@ -233,9 +235,9 @@ async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>
         Some(tcp) => tcp,
         None => host::Site::bind(&site.config).await?,
     };
-    site.check_first_start().await?;
+    site.check_first_start().await.map_err(|error| remedy.add_to(error))?;
     let open = move || {
-        let (mut store, members) = site.open::<S, F>(|_| true)?;
+        let (mut store, members) = site.open::<S, F>(|_| true).map_err(|error| remedy.add_to(error))?;
         store.writes_deltas = TypeId::of::<F>() == TypeId::of::<Whole>();
         if let Some(types) = &site.types {
             let embeds_postcard = store.found.as_ref().map_or(Ok(false), check_embedded).map_err(Error::Encoding)?;
@@ -246,6 +248,7 @@ async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>
             members.choose_encoding(site.config.encoding).map_err(Error::Encoding)?;
             store.converts = members.wants_cbor();
         }
+        members.adopt_settings(take(&mut site.settings), store.found.is_some())?;
         site.complete(&members).map(|()| (store, members))
     };
     let (store, members) = host::blocking(open).await??;

@@ -111,7 +111,7 @@ impl Display for Fault {
             ),
             Fault::Torn { what } => write!(
                 f,
-                "damaged ({what}) and left unchanged; replace this node with one that has a new ID, or repair the disk"
+                "damaged ({what}) and left unchanged; replace this node as after a lost disk, or repair the disk"
             ),
             Fault::Mistyped { what } => {
                 write!(f, "the stored values have another type ({what}); run the program that wrote them")
