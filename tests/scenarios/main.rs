@@ -83,7 +83,6 @@ async fn the_known_defects_are_found() {
         ("IdsRunOut", "all 64 IDs"),
         ("TokensRepeat", "a token has not grown"),
         ("LockOutlivesRestarts", "a failed holder keeps its lock"),
-        ("OtherInitialValue", "the replicas differ"),
     ];
     let mut missing = Vec::new();
     for (defect, symptom) in defects {

@@ -8,6 +8,4 @@ pub(super) enum Defect {
     TokensRepeat,
     /// A dead holder keeps its lock while the replicas restart in turn.
     LockOutlivesRestarts,
-    /// A CRDT replica with another initial value is admitted, and never converges.
-    OtherInitialValue,
 }

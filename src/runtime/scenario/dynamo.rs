@@ -114,9 +114,10 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Store<V> {
         cluster: &Cluster<Self>,
         id: usize,
         config: Config,
-        _: Option<Mistake>,
+        mistake: Option<Mistake>,
     ) -> Result<Self::Handle, Exit> {
-        let dynamo = Dynamo::new(NODES, 0..FOUNDERS, (3, 2, 2))
+        let quorums = if mistake == Some(Mistake::SharedSetting) { (3, 1, 1) } else { (3, 2, 2) };
+        let dynamo = Dynamo::new(NODES, 0..FOUNDERS, quorums)
             .expect("the settings are valid")
             .virtual_nodes(NonZeroU16::new(VIRTUAL_NODES.get().into()).expect("the range is positive"))
             .gossip(Some(GOSSIP.get()))

@@ -19,6 +19,8 @@ use std::sync::Arc;
 pub(super) enum Mistake {
     ClusterName,
     Engine,
+    /// A CRDT has another initial value, or Dynamo other quorums.
+    SharedSetting,
     /// A later member is started like a founder.
     NoJoin,
     /// It is declared that the member has run before.
@@ -183,6 +185,7 @@ impl<S: Service> Target<S> {
         let mistakes = [
             Mistake::ClusterName,
             Mistake::Engine,
+            Mistake::SharedSetting,
             Mistake::NoJoin,
             Mistake::NeverFound,
             Mistake::Id(other),

@@ -104,7 +104,7 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
     const MIN_MEMBERS: usize = 2;
     const BURST_CALLS: u64 = 256;
     const AWAITS_FOUNDERS: bool = false;
-    const DEFECTS: &[Defect] = &[Defect::OtherInitialValue];
+    const DEFECTS: &[Defect] = &[];
 
     fn founders(&self) -> usize {
         3
@@ -128,12 +128,9 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
         if mistake == Some(Mistake::Application) {
             return Err(Locks::open(Options::from_config(directory, config)).await?.replica().stopped().await.into());
         }
-        let mut initial = OrSet::default();
-        if id == 1 && cluster.run.exposes(Defect::OtherInitialValue) {
-            let element = (cluster.service.element)(0);
-            lock(&cluster.service.edits).entry(element.clone()).or_insert(LastEdit { adds: true, acknowledged: None });
-            initial = OrSet::from_iter([element]);
-        }
+        // No client adds this element, so it counts as foreign if it is ever read.
+        let foreign = (mistake == Some(Mistake::SharedSetting)).then(|| (cluster.service.element)(0));
+        let initial = OrSet::from_iter(foreign);
         Ok(Replica::open(initial, config, directory).await?)
     }
 
