@@ -6,7 +6,7 @@
 use super::decisions::may_create;
 use super::founding::Founding;
 use super::record::{Record, Stage};
-use super::{Changes, Extension, Members, Succession, micros};
+use super::{Changes, Extension, Members, Setting, Succession, micros};
 use crate::runtime::Config;
 use crate::runtime::codec::Format;
 use crate::runtime::env::{self, Tunable, fs, thread};
@@ -54,6 +54,8 @@ pub(in crate::runtime) struct Site {
     pub succession: Option<Succession>,
     /// The types of the application's keys and values.
     pub types: Option<Format>,
+    /// The settings on which all nodes must agree.
+    pub settings: Vec<Setting>,
     file: PathBuf,
     pub config: Config,
 }
@@ -78,6 +80,7 @@ impl Site {
             restarts_founding: false,
             succession: None,
             types: None,
+            settings: Vec::new(),
             config,
         }
     }

@@ -2,6 +2,4 @@
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Defect {
-    /// A CRDT replica with another initial value is admitted, and never converges.
-    OtherInitialValue,
 }
