@@ -75,26 +75,6 @@ fn new_seeds_pass() {
     check(UNIX_EPOCH.elapsed().unwrap().as_millis() as u64, 1000);
 }
 
-/// The actions that ordinary runs leave out must still expose their defects. A repair removes its line.
-#[tokio::test(start_paused = true)]
-#[ignore = "takes minutes; .ci/long runs it"]
-async fn the_known_defects_are_found() {
-    let mut missing = Vec::new();
-    for (defect, symptom) in defects {
-        let mut runs = (0..4000).filter_map(|seed| Some((seed, scenario(seed).exposing(defect)?))).take(300);
-        loop {
-            let Some((seed, scenario)) = runs.next() else { break missing.push(defect) };
-            if let Some(failure) = scenario.run(seed).await.failure() {
-                println!("{defect}: seed {seed}: {failure}");
-                if failure.contains(symptom) {
-                    break;
-                }
-            }
-        }
-    }
-    assert!(missing.is_empty(), "{missing:?} were not found");
-}
-
 #[tokio::test(start_paused = true)]
 async fn one_seed_gives_one_run() {
     for seed in 0..11 {

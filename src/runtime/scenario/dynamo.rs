@@ -1,7 +1,6 @@
 //! The workload and the oracle of Dynamo: nodes converge, and keep a value until a client that has read it writes.
 
 use super::cluster::Cluster;
-use super::defect::Defect;
 use super::mistakes::Mistake;
 use super::service::{Exit, Service, had_no_effect};
 use crate::event::Data;
@@ -94,7 +93,6 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Store<V> {
     const ADDRESSES: Option<usize> = Some(NODES);
     const MIN_MEMBERS: usize = 3;
     const BURST_CALLS: u64 = 128;
-    const DEFECTS: &[Defect] = &[];
 
     fn founders(&self) -> usize {
         FOUNDERS

@@ -42,8 +42,7 @@ impl<S: Service> Target<S> {
             Exercise::StartTwice => self.start_twice().await,
             Exercise::OldCopy => self.return_to_recent_copy().await,
             Exercise::MissedChanges => self.miss_changes().await,
-            Exercise::OfService => S::exercise(self, None).await,
-            Exercise::Expose(defect) => S::exercise(self, Some(defect)).await,
+            Exercise::OfService => S::exercise(self).await,
             Exercise::Restore => unreachable!("it replaces the cluster"),
         }
     }

@@ -19,7 +19,7 @@ use std::sync::Arc;
 pub(super) enum Mistake {
     ClusterName,
     Engine,
-    /// A CRDT has another initial value, or Dynamo other quorums.
+    /// A state machine or a CRDT has another initial value, or Dynamo other quorums.
     SharedSetting,
     /// A later member is started like a founder.
     NoJoin,
@@ -35,8 +35,6 @@ pub(super) enum Mistake {
     Address(usize, String),
     /// The image of another application is deployed.
     Application,
-    /// The state machine has another initial state.
-    InitialState,
     /// The option `restore` is missing in a restored cluster, or names a backup in another.
     Restore,
     /// The backup to restore has a flipped bit, or is truncated.
@@ -193,7 +191,6 @@ impl<S: Service> Target<S> {
             Mistake::Port(self.id),
             Mistake::Spelling,
             Mistake::Application,
-            Mistake::InitialState,
             Mistake::Restore,
             Mistake::DamagedBackup,
         ];
@@ -220,12 +217,13 @@ impl<S: Service> Target<S> {
         match mistake {
             Mistake::NeverFound | Mistake::DamagedBackup => true,
             // A release with another version may encode the same state differently.
-            Mistake::InitialState if cluster.service.has_next_release() => false,
+            Mistake::SharedSetting if cluster.service.has_next_release() => false,
             // An ID that no storage has used goes to the first node that claims it.
             Mistake::Id(other) => !is_alone && !cluster.service.is_orchestrated() && cluster.has_founded(*other),
             // A new node is known only by its address, and is admitted under another one as a further member.
             _ if cluster.service.is_orchestrated() => {
-                let is_checked = matches!(mistake, Mistake::ClusterName | Mistake::Application | Mistake::InitialState);
+                let is_checked =
+                    matches!(mistake, Mistake::ClusterName | Mistake::Application | Mistake::SharedSetting);
                 is_checked && self.id >= cluster.service.founders()
             }
             _ => !is_alone && !is_witness,

@@ -29,7 +29,6 @@
 //! ```
 
 mod cluster;
-mod defect;
 mod deployment;
 mod dynamo;
 mod exercises;
@@ -52,7 +51,6 @@ use super::env::BoxFuture;
 use super::replica::{DiskStateMachine, MemoryStateMachine, Upgrade, observed};
 use crate::consensus::replicated_log::StateMachine;
 use crate::event::Data;
-use defect::Defect;
 use plan::Plan;
 use replica::Release;
 use run::Run;
@@ -71,9 +69,6 @@ pub struct Scenario {
     encoding: Encoding,
     /// The releases of a replicated state machine.
     releases: Vec<Release>,
-    /// The known defects of this service.
-    defects: &'static [Defect],
-    exposed: Option<Defect>,
 }
 
 impl Scenario {
@@ -146,14 +141,6 @@ impl Scenario {
             .encoding(self.encoding)
     }
 
-    /// Lets each run also take the action that exposes a known defect of Synod, so that many runs fail. Returns `None`
-    /// unless the service has a defect of this name.
-    #[doc(hidden)]
-    pub fn exposing(self, defect: &str) -> Option<Self> {
-        let defect = *self.defects.iter().find(|known| format!("{known:?}") == defect)?;
-        Some(Scenario { exposed: Some(defect), ..self })
-    }
-
     /// Simulates each seed, and returns the reports.
     ///
     /// # Panics
@@ -180,11 +167,11 @@ impl Scenario {
     }
 
     fn plan(&self, seed: u64) -> Plan {
-        Plan::generate(seed, self.releases.len() > 1, self.exposed)
+        Plan::generate(seed, self.releases.len() > 1)
     }
 
     async fn run_plan(&self, seed: u64, plan: Plan) -> Report {
-        Run::simulate(seed, self.encoding, self.exposed, |run| (self.operator)(run, plan)).await
+        Run::simulate(seed, self.encoding, |run| (self.operator)(run, plan)).await
     }
 
     async fn shrink(&self, seed: u64, mut report: Report) -> Report {
@@ -207,8 +194,6 @@ impl Scenario {
             operator: Box::new(move |run, plan| Box::pin(operator::operate(new(&run), run, plan))),
             encoding: Encoding::Cbor,
             releases: Vec::new(),
-            defects: S::DEFECTS,
-            exposed: None,
         }
     }
 

@@ -1,6 +1,5 @@
 //! The faults and the operator's actions of a run. They are drawn in advance, so that a failure can be shrunk.
 
-use super::defect::Defect;
 use crate::random::Random;
 use std::time::Duration;
 
@@ -101,7 +100,6 @@ pub(super) enum Exercise {
     MissedChanges,
     /// One of the service's own exercises.
     OfService,
-    Expose(Defect),
 }
 
 /// Each action with its weight.
@@ -159,7 +157,7 @@ const WEIGHTED_EXERCISES: [(Exercise, usize); 8] = [
 
 impl Plan {
     /// Each run has a random subset of the actions, because some actions mask the effects of others.
-    pub fn generate(seed: u64, deploys: bool, defect: Option<Defect>) -> Self {
+    pub fn generate(seed: u64, deploys: bool) -> Self {
         let mut random = Random::new(!seed);
         let odds = 2 + random.below(3);
         let mut actions = weighted(ACTIONS.into_iter().filter(|_| random.below(odds) == 0));
@@ -185,10 +183,7 @@ impl Plan {
         }
         steps.sort_by_key(|step| step.time);
         let kinds = weighted(WEIGHTED_EXERCISES);
-        let mut exercises = Vec::from_iter((0..EXERCISES).map(|_| Step::draw(Duration::ZERO, &kinds, &mut random)));
-        if let Some(defect) = defect {
-            exercises[1].kind = Exercise::Expose(defect);
-        }
+        let exercises = Vec::from_iter((0..EXERCISES).map(|_| Step::draw(Duration::ZERO, &kinds, &mut random)));
         Plan { steps, exercises }
     }
 

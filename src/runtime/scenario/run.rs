@@ -1,7 +1,6 @@
 //! One simulated run, and its report.
 
 use super::cluster::DELAY;
-use super::defect::Defect;
 use crate::runtime::Encoding;
 use crate::runtime::env::simulated::{Faults, Process, World};
 use crate::runtime::env::{BoxFuture, Tunable, lock};
@@ -72,7 +71,6 @@ impl Display for Report {
 
 pub(super) struct Run {
     pub world: Arc<World>,
-    defect: Option<Defect>,
     /// Whether the first part of the run still goes on, in which faults strike at any time.
     has_faults: AtomicBool,
     clusters: AtomicUsize,
@@ -88,12 +86,7 @@ pub(super) struct Run {
 
 impl Run {
     /// Runs the operator until it is done or an oracle fails.
-    pub async fn simulate(
-        seed: u64,
-        encoding: Encoding,
-        defect: Option<Defect>,
-        operator: impl FnOnce(Arc<Run>) -> BoxFuture<()>,
-    ) -> Report {
+    pub async fn simulate(seed: u64, encoding: Encoding, operator: impl FnOnce(Arc<Run>) -> BoxFuture<()>) -> Report {
         let before = Instant::now();
         std::thread::sleep(Duration::from_micros(50));
         assert!(before.elapsed().is_zero(), "a scenario needs a paused clock; use #[tokio::test(start_paused = true)]");
@@ -102,7 +95,6 @@ impl Run {
             (encoding == Encoding::Postcard).then(|| Instant::now() + world.up_to(Duration::from_secs(120)));
         let run = Arc::new(Run {
             world,
-            defect,
             has_faults: true.into(),
             clusters: 0.into(),
             burst_calls: 0.into(),
@@ -112,9 +104,6 @@ impl Run {
             events: Mutex::default(),
             processes: Mutex::default(),
         });
-        if let Some(defect) = defect {
-            run.note(format!("look for the known defect {defect:?}"));
-        }
         let (operator, watched) = (operator(run.clone()), run.clone());
         let watch = async move {
             tokio::select! {
@@ -157,10 +146,6 @@ impl Run {
     pub fn end_faults(&self) {
         self.note("the faults end");
         self.has_faults.store(false, Relaxed);
-    }
-
-    pub fn exposes(&self, defect: Defect) -> bool {
-        self.defect == Some(defect)
     }
 
     pub fn clusters(&self) -> usize {

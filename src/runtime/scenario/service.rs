@@ -1,7 +1,6 @@
 //! What the operator needs of a kind of handle.
 
 use super::cluster::Cluster;
-use super::defect::Defect;
 use super::mistakes::Mistake;
 use super::operator::Target;
 use crate::runtime::{Config, node, replica};
@@ -25,8 +24,6 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
 
     /// Whether a new cluster serves only once all of its founders have connected.
     const AWAITS_FOUNDERS: bool = true;
-
-    const DEFECTS: &[Defect];
 
     fn founders(&self) -> usize;
 
@@ -103,8 +100,8 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
         async {}
     }
 
-    /// Checks one of the service's own promises on a healthy cluster, or takes the action that exposes a defect.
-    fn exercise(_target: &mut Target<Self>, _defect: Option<Defect>) -> impl Future<Output = ()> + Send {
+    /// Checks one of the service's own promises on a healthy cluster.
+    fn exercise(_target: &mut Target<Self>) -> impl Future<Output = ()> + Send {
         async {}
     }
 

@@ -1,7 +1,6 @@
 //! The workload and the oracle of a CRDT: replicas converge, and keep every acknowledged edit.
 
 use super::cluster::{Cluster, within};
-use super::defect::Defect;
 use super::mistakes::Mistake;
 use super::service::{Exit, Service, had_no_effect};
 use crate::crdt::or_set::{Edit, OrSet};
@@ -104,7 +103,6 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
     const MIN_MEMBERS: usize = 2;
     const BURST_CALLS: u64 = 256;
     const AWAITS_FOUNDERS: bool = false;
-    const DEFECTS: &[Defect] = &[];
 
     fn founders(&self) -> usize {
         3

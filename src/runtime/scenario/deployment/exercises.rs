@@ -1,7 +1,6 @@
 //! The exercises that any cluster of replicas must pass.
 
 use super::{OnReplicas, Origin};
-use crate::runtime::scenario::defect::Defect;
 use crate::runtime::scenario::member::{self, Member};
 use crate::runtime::scenario::operator::Target;
 use std::time::Duration;
@@ -11,16 +10,17 @@ use tokio::time::{Instant, sleep};
 const ELECTION_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl<S: OnReplicas> Target<S> {
-    pub async fn exercise_deployment(&mut self, defect: Option<Defect>) {
+    pub async fn exercise_deployment(&mut self) {
         let members = self.cluster.those(Member::is_healthy);
         let service = &self.cluster.service;
         let is_restored = matches!(service.deployment().origin, Origin::Backup(_));
-        match defect {
-            Some(_) => {}
-            None if is_restored && self.cluster.run.one_in(2) => self.replace_restored_backup().await,
-            None if members.len() < 3 || !service.can_change_members() => {}
-            None if !service.is_orchestrated() && !self.cluster.run.one_in(3) => self.move_member(members).await,
-            None => self.hand_over().await,
+        let may_change = members.len() >= 3 && service.can_change_members();
+        if is_restored && self.cluster.run.one_in(2) {
+            self.replace_restored_backup().await;
+        } else if may_change && !service.is_orchestrated() && !self.cluster.run.one_in(3) {
+            self.move_member(members).await;
+        } else if may_change {
+            self.hand_over().await;
         }
     }
 

@@ -30,7 +30,7 @@ impl Target<Holders> {
             4 if members.len() >= 3 => self.outlive_restarts(&name, &members).await,
             0..7 => self.queue_up(&name, &members).await,
             7 => self.revoke_holder(&name, &members).await,
-            _ => self.exercise_deployment(None).await,
+            _ => self.exercise_deployment().await,
         }
     }
 

@@ -5,7 +5,6 @@ mod data;
 mod exercises;
 
 use super::cluster::Cluster;
-use super::defect::Defect;
 use super::deployment::{Deployment, OnReplicas, Origin};
 use super::mistakes::Mistake;
 use super::operator::Target;
@@ -101,7 +100,6 @@ impl Service for Holders {
     const ADDRESSES: Option<usize> = None;
     const MIN_MEMBERS: usize = 2;
     const BURST_CALLS: u64 = 64;
-    const DEFECTS: &[Defect] = &[];
 
     fn founders(&self) -> usize {
         self.deployment.founders
@@ -191,7 +189,7 @@ impl Service for Holders {
         target.reconfigure().await;
     }
 
-    async fn exercise(target: &mut Target<Self>, _: Option<Defect>) {
+    async fn exercise(target: &mut Target<Self>) {
         target.exercise_locks().await;
     }
 

@@ -5,7 +5,6 @@ use crate::runtime::env::lock;
 use crate::runtime::replica::Error;
 use crate::runtime::replica::observed::{self, Query};
 use crate::runtime::scenario::cluster::within;
-use crate::runtime::scenario::defect::Defect;
 use crate::runtime::scenario::deployment::TIMEOUT;
 use crate::runtime::scenario::member::Member;
 use crate::runtime::scenario::operator::Target;
@@ -23,18 +22,16 @@ const DETECTION: Duration = Duration::from_secs(60);
 const GRACE: Duration = Duration::from_secs(3);
 
 impl Target<Replicas> {
-    pub(super) async fn exercise_replicas(&mut self, defect: Option<Defect>) {
+    pub(super) async fn exercise_replicas(&mut self) {
         let members = self.cluster.those(Member::is_healthy);
         self.id = self.pick(&members);
-        match (defect, self.random.below(10)) {
-            (None, _) if self.cluster.service.is_postponed.load(Relaxed) => {
-                self.replace_with_next_release(members).await
-            }
-            (None, 0..2) if members.len() >= 3 => self.diverge().await,
-            (None, 2) if members.len() >= 2 => self.call_without_majority().await,
-            (None, 3) if self.random.below(4) == 0 => self.cluster.take_turns().await,
-            (None, 0..5) => self.load().await,
-            _ => self.exercise_deployment(defect).await,
+        match self.random.below(10) {
+            _ if self.cluster.service.is_postponed.load(Relaxed) => self.replace_with_next_release(members).await,
+            0..2 if members.len() >= 3 => self.diverge().await,
+            2 if members.len() >= 2 => self.call_without_majority().await,
+            3 if self.random.below(4) == 0 => self.cluster.take_turns().await,
+            0..5 => self.load().await,
+            _ => self.exercise_deployment().await,
         }
     }
 

@@ -7,7 +7,6 @@ mod ledger;
 mod sessions;
 
 use super::cluster::Cluster;
-use super::defect::Defect;
 use super::deployment::{Deployment, OnReplicas, Origin};
 use super::mistakes::Mistake;
 use super::operator::Target;
@@ -131,7 +130,7 @@ impl Cluster<Replicas> {
             _ => None,
         };
         let uses_envelopes = self.service.uses_envelopes;
-        let initial_command = (mistake == Some(&Mistake::InitialState))
+        let initial_command = (mistake == Some(&Mistake::SharedSetting))
             .then(|| (release.command)(self.run.next_number(), Encoding::Cbor));
         let file = self.directory(id).with_file_name(MACHINE);
         Observer { on_apply, substitute, initial_command, uses_envelopes, file, survivor }
@@ -183,7 +182,6 @@ impl Service for Replicas {
     const ADDRESSES: Option<usize> = None;
     const MIN_MEMBERS: usize = 1;
     const BURST_CALLS: u64 = 1500;
-    const DEFECTS: &[Defect] = &[];
 
     fn founders(&self) -> usize {
         self.deployment.founders
@@ -314,8 +312,8 @@ impl Service for Replicas {
         target.reconfigure().await;
     }
 
-    async fn exercise(target: &mut Target<Self>, defect: Option<Defect>) {
-        target.exercise_replicas(defect).await;
+    async fn exercise(target: &mut Target<Self>) {
+        target.exercise_replicas().await;
     }
 
     async fn call(cluster: &Cluster<Self>) {
