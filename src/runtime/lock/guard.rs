@@ -23,8 +23,8 @@ impl LeaseGuard {
     /// After a restore that rests on the date, or on a [floor](super::Locks::set_token_floor).
     ///
     /// A paused holder may have lost the lock without knowing, so the protected resource must reject tokens below the
-    /// largest that it has seen. A state machine on the same log can [check](crate::runtime::replica::Context::holds_lock)
-    /// the token instead.
+    /// largest that it has seen. A state machine on the same log can
+    /// [check](crate::runtime::replica::Context::holds_lock) the token instead.
     pub fn token(&self) -> u64 {
         self.token
     }
@@ -35,9 +35,9 @@ impl LeaseGuard {
     }
 
     /// Waits until the lock may be lost, because its lease could not be renewed in time, it was
-    /// [revoked](super::Locks::revoke), or the replica has stopped. That is at least a tenth of the lease before another
-    /// process can get it, unless an operator [forces](super::Locks::revoke_now) that. To continue, release the guard
-    /// and acquire the lock again.
+    /// [revoked](super::Locks::revoke), or the replica has stopped. That is at least a tenth of the lease before
+    /// another process can get it, unless an operator [forces](super::Locks::revoke_now) that. To continue, release
+    /// the guard and acquire the lock again.
     ///
     /// # Cancel safety
     ///

@@ -43,7 +43,7 @@ pub struct LeaseInfo {
 pub enum LeaseState {
     /// It holds the lock.
     Holding,
-    /// It held the lock, and was [revoked](super::Locks::revoke). It blocks the waiters until it is released or expires.
+    /// It held the lock, and was [revoked](super::Locks::revoke). It blocks the waiters until it ends.
     Revoked,
     /// It waits for the lock.
     Waiting,

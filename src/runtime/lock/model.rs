@@ -18,7 +18,6 @@ const EXPIRY: &str = "a lease is being expired one TTL after its last renewal, u
 
 const TICK: Duration = Duration::from_secs(1);
 const TTL: Duration = Duration::from_secs(2);
-const END: Duration = Duration::from_secs(4);
 
 #[derive(Clone, Copy, PartialEq)]
 enum Mutant {
@@ -184,10 +183,16 @@ impl Model for OneLock {
     }
 
     fn actions(&self, state: &State, actions: &mut Vec<Action>) {
-        actions.extend((state.now < END).then_some(Action::Tick));
+        // Ages multiply the states and have no bearing on the writes, so a run with a restart is shorter and has none.
+        let has_writes = self.disturbance == Disturbance::Revocation;
+        let end = if has_writes { 2 * TTL } else { TTL + TICK };
+        actions.extend((state.now < end).then_some(Action::Tick));
         actions.extend((0..state.proposed.len()).map(Action::Commit));
         actions.push(Action::Disturb);
-        actions.extend((0..2).flat_map(|id| [Action::Call(id), Action::Enter(id), Action::WriteAndRelease(id)]));
+        for id in 0..2 {
+            actions.extend([Action::Call(id), Action::Enter(id)]);
+            actions.extend(has_writes.then_some(Action::WriteAndRelease(id)));
+        }
     }
 
     fn next_state(&self, state: &State, action: Action) -> Option<State> {
@@ -229,33 +234,35 @@ impl Model for OneLock {
     }
 
     fn properties(&self) -> Vec<Property<Self>> {
-        let disturbed = match self.disturbance {
-            Disturbance::Restart => Property::sometimes("the time before a restart counts", |_, it: &State| {
-                it.is_disturbed && it.table.queues().in_order().any(|lease| it.table.age(lease) > Duration::ZERO)
-            }),
-            Disturbance::Revocation => Property::sometimes("a revoked holder blocks a waiter", |_, it: &State| {
-                let mut leases = it.table.queues().in_order();
-                leases.next().is_some_and(|first| !it.table.is_live(first)) && leases.next().is_some()
-            }),
-        };
-        vec![
+        let mut properties = vec![
             Property::always(EXCLUSION, |_, it: &State| {
                 it.holders.len() < 2 || it.processes.iter().any(|one| one.has_written || one.deadline <= it.now)
             }),
-            Property::always(FENCING, |_, it: &State| it.writes.len() < 2 || it.writes[0].0 == it.holders[0]),
             Property::always(EXPIRY, |_, it: &State| {
                 let late = it.processes.iter().filter(|one| one.last_applied.is_some_and(|time| time + TTL <= it.now));
                 let mut leases = late.filter_map(|one| Some((one.lease?, it.renewals(one.lease?)?)));
                 it.has_lost_time || leases.all(|(lease, renewals)| it.is_expiring(lease, renewals))
             }),
-            Property::sometimes("the write of a paused holder is rejected", |_, it: &State| {
-                it.processes.iter().all(|one| one.has_written) && it.writes.len() == 1
-            }),
             Property::sometimes("a renewal overtakes an expiry", |_, it: &State| {
                 it.table.queues().leases().iter().any(|(id, lease)| lease.renewals > 0 && it.is_expiring(id, 0))
             }),
-            disturbed,
-        ]
+        ];
+        properties.extend(match self.disturbance {
+            Disturbance::Restart => vec![Property::sometimes("the time before a restart counts", |_, it: &State| {
+                it.is_disturbed && it.table.queues().in_order().any(|lease| it.table.age(lease) > Duration::ZERO)
+            })],
+            Disturbance::Revocation => vec![
+                Property::always(FENCING, |_, it: &State| it.writes.len() < 2 || it.writes[0].0 == it.holders[0]),
+                Property::sometimes("the write of a paused holder is rejected", |_, it: &State| {
+                    it.processes.iter().all(|one| one.has_written) && it.writes.len() == 1
+                }),
+                Property::sometimes("a revoked holder blocks a waiter", |_, it: &State| {
+                    let mut leases = it.table.queues().in_order();
+                    leases.next().is_some_and(|first| !it.table.is_live(first)) && leases.next().is_some()
+                }),
+            ],
+        });
+        properties
     }
 }
 

@@ -39,6 +39,7 @@ const LAYERS: &[&[&str]] = &[
     &["replica::applier"],
     &["replica::driver"],
     &["replica::calls"],
+    &["replica::locks"],
     &["replica::start"],
     &["replica::testing"],
     &["lock"],
