@@ -122,10 +122,12 @@ impl Target<Holders> {
     /// A dead holder loses its lock although the replicas restart in turn, or are replaced in turn.
     async fn outlive_restarts(&mut self, name: &str, members: &[usize]) {
         let lease = Duration::from_secs(60);
-        let Some(_holder) = self.acquire(name, lease, ELECTION).await else { return };
+        let Some(holder) = self.acquire(name, lease, ELECTION).await else { return };
         let end = Instant::now() + 2 * lease;
         self.kill();
         self.must_recover("a crash").await;
+        // Its process is dead, so this releases nothing. The oracle would expect a guard that is kept to be watched.
+        drop(holder);
         let replaces = self.cluster.service.is_orchestrated() && self.one_in(2);
         for id in members.iter().cycle().take_while(|_| Instant::now() < end) {
             sleep(lease / 3 / members.len() as u32).await;
