@@ -84,3 +84,36 @@ impl Roster {
         ids
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::quorum::ProcessSet;
+
+    fn voters(bits: u64) -> Configuration {
+        Configuration::new(ProcessSet::from_bits(bits)).unwrap()
+    }
+
+    #[test]
+    fn an_id_is_free_once_it_has_left_the_configuration_and_the_oldest_comes_first() {
+        let mut roster = Roster::new(3);
+        roster.change(2, Role::Removed).unwrap();
+        roster.change(1, Role::Removed).unwrap();
+        assert_eq!(roster.free_ids(voters(0b101)), [1]);
+        assert_eq!(roster.free_ids(voters(0b001)), [2, 1]);
+    }
+
+    #[test]
+    fn a_late_command_does_not_affect_the_next_holder() {
+        let mut roster = Roster::new(2);
+        let mut generations = Generations::default();
+        roster.change(1, Role::Removed).unwrap();
+        let join = Reuse::Join { id: 1, join: Join { version: 1, address: "a:1".into(), replaces: None } };
+        join.apply(&mut roster, &mut generations).unwrap();
+        let before = roster.clone();
+        for late in [join, Reuse::Change { id: 1, generation: 0, role: Role::Removed }] {
+            assert!(late.apply(&mut roster, &mut generations).is_err());
+            assert_eq!((&roster, generations.of(1)), (&before, 2));
+        }
+    }
+}

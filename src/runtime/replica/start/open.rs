@@ -136,7 +136,7 @@ async fn start_tasks<A: Application>(
             tokio::select! {
                 biased;
                 _ = watched.stopped() => {}
-                Some(error) = join::watch(&given, &watched.members) => drop(sender.send(Input::Stop(error))),
+                Some(error) = join::watch(&given, &watched) => drop(sender.send(Input::Stop(error))),
             }
         });
     }

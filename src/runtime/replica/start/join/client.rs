@@ -6,6 +6,7 @@ use crate::runtime::env::{self, BoxFuture, Tunable};
 use crate::runtime::host::{Members, Site, Succession, blocking};
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::members::roster::Join;
+use crate::runtime::replica::shared::Shared;
 use crate::runtime::replica::start::options::Options;
 use crate::runtime::replica::storage::RECORD;
 use crate::runtime::store::disk::owner_of;
@@ -61,11 +62,15 @@ async fn may_have_moved(options: &Options, id: usize) -> bool {
 
 /// Returns an error if the cluster has replaced the replica. Its former peers may all have other IDs by now, so that
 /// none of them would tell it.
-pub(crate) async fn watch(options: &Options, members: &Members) -> Option<Error> {
+pub(crate) async fn watch(options: &Options, shared: &Shared) -> Option<Error> {
+    let members = &shared.members;
     loop {
         sleep(4 * RETRY.get()).await;
-        // A replica that was admitted before the response hears of a later removal from its peers.
         let was_admitted = members.is_admitted();
+        // A replica that has been a current member in this run hears of a later removal from its peers.
+        if was_admitted && shared.view.borrow().leader.is_some() {
+            return None;
+        }
         let Ok(membership) = request(options, Request::Read).await else { continue };
         if was_admitted {
             return membership.has_removed(members).then_some(Error::Removed);
