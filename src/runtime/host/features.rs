@@ -128,7 +128,7 @@ impl Members {
         self.live().started.contains(feature.name())
     }
 
-    /// Sets whether this node leaves the start of a feature to its peers, because it may return to a release without it.
+    /// Sets whether this node leaves the start of a feature to its peers, since it may return to a release without it.
     pub fn defer(&self, feature: Feature, is_deferred: bool) {
         let name = feature.name();
         let has_changed = match &mut self.record().features.deferred {

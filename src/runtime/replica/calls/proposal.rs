@@ -91,8 +91,8 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
                 .into()
         } else {
             format!(
-                "the call needs a release of Synod that the members {lacking:?} are not known to run; upgrade and start \
-                 them, or remove them"
+                "the call needs a release of Synod that the members {lacking:?} are not known to run; upgrade and \
+                 start them, or remove them"
             )
         }))
     }

@@ -5,8 +5,8 @@ use crate::consensus::replicated_log::DurableOf;
 use serde::Serialize;
 use stateright::actor::Id;
 
-/// The log indices that a restored or recovered cluster skips, which are more than any cluster uses. The ID of a session
-/// is a log index, and the old cluster may have opened more sessions than the new one knows of.
+/// The log indices that a restored or recovered cluster skips, which are more than any cluster uses. The ID of a
+/// session is a log index, and the old cluster may have opened more sessions than the new one knows of.
 pub(crate) const SKIPPED: u64 = 1 << 40;
 
 /// The role of a replica.

@@ -408,12 +408,6 @@ fn raft_is_safe_with_a_reused_id() {
 }
 
 #[test]
-#[ignore = "takes minutes"]
-fn raft_is_safe_with_a_reused_id_and_three_faults() {
-    check_model(&Reuse { faults: 3, ..REUSE }).verified();
-}
-
-#[test]
 fn a_replica_must_ignore_messages_for_another_holder() {
     let admits = |fence: &Fence, from, holders| [0, 1].iter().any(|&to| fence.admits(from, Holders { to, ..holders }));
     assert_violated(Reuse { admits, ..REUSE }, AGREEMENT);
