@@ -187,7 +187,8 @@ async fn what_a_later_release_has_started_is_kept_and_stops_no_node() {
 
     let record = cluster.record(0);
     assert_eq!(record.started_features_missing_from(&Announcement::of_this_release()), ["later"]);
-    let later = json!({"version": "9.0.0", "features": ["context", "later", "latest"], "a_later_field": 1});
+    let features = ["confirmation", "context", "later", "latest", "reuse"];
+    let later = json!({"version": "9.0.0", "features": features, "a_later_field": 1});
     assert_eq!(record.started_features_missing_from(&serde_json::from_value(later).unwrap()), ["progress"]);
 }
 
