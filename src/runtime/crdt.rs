@@ -12,31 +12,40 @@
 //! # }
 //! ```
 
-mod as_decoded;
+mod actor;
+mod backup;
+mod monitor;
+mod origin;
+mod readable;
+mod status;
 
-use super::env::{Tunable, invariant};
-use super::host::{Remedy, Setting};
+pub use status::{PeerStatus, Status};
+
+use super::env::{Tunable, fs, invariant};
+use super::host::{Members, Remedy, Setting};
 use super::node::{self, CallError};
-use super::store::disk;
+use super::transport::tcp::{CborTcp, Fingerprints, Tcp};
 use super::{Config, Handle, Node, env, host};
 use crate::broadcast::durable_causal::{self, DurableCausal};
 use crate::crdt::last_writer::{LastWriter, Write};
-use crate::crdt::{self, Crdt, Indication, Mergeable, Put, Refusal, Request};
+use crate::crdt::{Mergeable, Put, Refusal, Versioned};
 use crate::event::Data;
-use crate::stack::{Either, Stack};
+use crate::stack::Either;
 use crate::time::lamport::Timestamp;
 use crate::time::vector::VectorClock;
-use as_decoded::{AsDecoded, Host};
+use actor::{Process, Request, Response};
+use backup::Backup;
+use monitor::Monitor;
+use origin::{Given, Origin};
+use readable::Rejection;
 use serde::{Serialize, de::DeserializeOwned};
+use status::Contacts;
 use std::fmt;
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tokio::sync::watch;
-
-/// The algorithm of a directory whose initial value was renumbered. The logs of others refer to the original IDs.
-const RENUMBERED: &str = "crdt with initial content";
 
 const REMEDY: Remedy = Remedy("start a replica on an empty directory, under a spare ID that was never used");
 
@@ -54,8 +63,6 @@ pub type Error = CallError<Refusal>;
 /// A durable map in which the last writer of a key wins.
 pub type Map<K, V> = Replica<LastWriter<K, V>>;
 
-type Response<T> = Indication<AsDecoded<T>, <T as Crdt>::Change>;
-
 /// A replica of the CRDT `T`. Clones share its node, which stops when the last one is dropped.
 ///
 /// An edit takes effect as peers will decode it: if a type stores a time in milliseconds, its author reads the rounded
@@ -66,10 +73,13 @@ type Response<T> = Indication<AsDecoded<T>, <T as Crdt>::Change>;
 pub struct Replica<T: Mergeable> {
     node: Handle<Request<T::Edit>, Response<T>>,
     /// Returns an update as peers will decode it. Unlike `open`, other methods cannot require serde's traits.
-    decoded: fn(&Host, &T::Update) -> Option<T::Update>,
-    host: Host,
+    decoded: fn(&Members, &T::Update) -> Option<T::Update>,
+    host: Arc<Members>,
+    contacts: Contacts,
     numbers: Arc<AtomicU64>,
     version: watch::Receiver<VectorClock>,
+    /// The monitor has a handle of the node too, and ends when the last of these is dropped.
+    _clones: watch::Receiver<()>,
 }
 
 impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>> Replica<T> {
@@ -79,53 +89,126 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
     /// # Errors
     ///
     /// Returns [`node::Error::Config`] if the directory was started with another `initial` value. A new replica with
-    /// another one starts, and its peers reject it.
+    /// another one starts, and its peers reject it. A [restored](Self::restore) directory ignores `initial`.
     ///
     /// See also [`Builder::open`](node::Builder::open). Peers refuse a replica that has lost its directory, because it
     /// would give new edits the numbers of old ones. To replace it, start a replica under an ID that was never used.
     /// List spare addresses for that from the first start. Until it reaches a peer, such a replica accepts edits that
     /// are then lost, unless [`Config::found`] is `false`.
     pub async fn open(initial: T, config: Config, directory: impl Into<PathBuf>) -> Result<Self, node::Error> {
-        let directory: PathBuf = directory.into();
+        Self::start(Given::Initial(initial), config, directory.into()).await
+    }
+
+    /// Starts a replica of a new cluster, whose initial value is that of a [backup](Self::backup).
+    ///
+    /// Every replica of that cluster must have its first start with the same backup, also one that is added later.
+    /// Peers reject all others, such as the replicas of the former cluster. The directory keeps a copy of the backup as
+    /// `synod.restored`, so later starts ignore `backup`, and may use [`open`](Self::open) instead.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`node::Error::Backup`] if the backup is missing, damaged or of another type, or the directory has a
+    /// replica that was not restored. See also [`open`](Self::open).
+    pub async fn restore(
+        backup: impl Into<PathBuf>,
+        config: Config,
+        directory: impl Into<PathBuf>,
+    ) -> Result<Self, node::Error> {
+        Self::start(Given::Backup(backup.into()), config, directory.into()).await
+    }
+
+    /// Writes this replica's value to a new file while it serves, and returns the version of that value. It may lack
+    /// edits of peers. [`restore`](Self::restore) starts a new cluster from it.
+    ///
+    /// The file appears atomically and durably, has a checksum, and is readable only by its owner.
+    ///
+    /// # Errors
+    ///
+    /// Fails with [`node::Error::Backup`] if the file exists or cannot be written, and if the node has stopped.
+    pub async fn backup(&self, file: impl Into<PathBuf>) -> Result<VectorClock, Error> {
+        let file = file.into();
+        let Versioned { version, value } = self.read_with_version().await?;
+        let write = move || {
+            if fs::exists(&file) {
+                return Err(node::Error::Backup(format!("{} already exists; choose another name", file.display())));
+            }
+            Backup::of(&value)?.write(&file)
+        };
+        host::blocking(write).await??;
+        Ok(version)
+    }
+
+    async fn start(given: Given<T>, config: Config, directory: PathBuf) -> Result<Self, node::Error> {
         let path = directory.clone();
-        let stored = host::blocking(move || disk::owner_of(host::Site::storage_in(&path))).await?;
-        let has_edit_ids = initial.clone().into_initial() != initial;
-        let is_renumbered = stored.map_or(has_edit_ids, |owner| owner.algorithm == RENUMBERED);
-        let keeps_edit_ids = has_edit_ids && !is_renumbered;
-        if keeps_edit_ids {
+        let origin = host::blocking(move || Origin::find(given, &path)).await??;
+        let (mut value, description) = readable::initial(origin.value.clone().into_initial())?;
+        if origin.keeps_edit_ids() {
             tracing::warn!("{directory:?} began with a value built by edits, and can diverge; move to a new cluster");
+            value = origin.value;
         }
-        let (renumbered, description) = as_decoded::initial(initial.clone().into_initial())?;
-        let value = if keeps_edit_ids { initial } else { renumbered };
-        let host = Host::default();
-        let layer = crdt::Replica::on_log(AsDecoded { value, host: host.clone() });
-        let algorithm = if is_renumbered { RENUMBERED } else { "crdt" };
+
         let log = DurableCausal::new(config.addresses.len()).period(PERIOD.get()).interval(INTERVAL.get());
-        let builder = Node::builder(Stack::new(layer, log)).config(config).remedy(REMEDY);
-        let builder = if has_edit_ids { builder.cluster_label(algorithm.into()) } else { builder };
+        let host_of_actor = Arc::new(OnceLock::new());
+        let contacts = Contacts::default();
+        let process = Process::new(value, log, host_of_actor.clone(), contacts.clone());
+        let builder = Node::builder(process).config(config).remedy(REMEDY);
+        let builder = if origin.has_edit_ids { builder.cluster_label(origin.algorithm.into()) } else { builder };
+
+        let copy = directory.join(origin::COPY);
         let settings = vec![Setting::initial_value(description)];
-        let storage =
-            builder
-                .open_storage::<(), Either<T::Update, T::Part>>(directory, algorithm, 0, settings, None, |_| Ok(false));
-        let (store, members, tcp) = storage.await?;
-        host.0.get_or_init(|| members.clone());
-        let node = builder.start_encoded(members, store, tcp).await?;
-        let (sender, version) = watch::channel(VectorClock::default());
-        let mut indications = node.indications();
+        let storage = builder.open_storage::<(), Either<T::Update, T::Part>>(
+            directory,
+            origin.algorithm,
+            0,
+            settings,
+            None,
+            |_| Ok(false),
+        );
+        let (store, host, tcp) = storage.await?;
+        // This follows the check of the settings, so that a wrong backup replaces nothing, and precedes the first edit.
+        if let Some(backup) = origin.uncopied {
+            host::blocking(move || backup.write(&copy)).await??;
+        }
+        host_of_actor.get_or_init(|| host.clone());
+        let fingerprints = Fingerprints::new(origin.identity);
+        let with_digests = |tcp: Tcp| CborTcp::new(tcp.with_fingerprints(fingerprints.clone()));
+        let node = builder.start_encoded_on(host.clone(), store, tcp, with_digests).await?;
+
+        let version = follow_version(&node);
+        let monitor = Monitor::<T> {
+            node: node.clone(),
+            host: host.clone(),
+            version: version.clone(),
+            contacts: contacts.clone(),
+            fingerprints,
+        };
+        let (clones, _clones) = watch::channel(());
         env::spawn(async move {
-            while let Some(indication) = indications.next().await {
-                match indication {
-                    Indication::Changed { version, .. } => {
-                        invariant!(sender.borrow().at_most(&version), "a replica must not go back to {version:?}");
-                        sender.send_replace(version);
-                    }
-                    Indication::Error(error) => tracing::error!("{error}"),
-                    _ => {}
-                }
+            tokio::select! {
+                biased;
+                () = clones.closed() => {}
+                _ = monitor.node.stopped() => {}
+                () = monitor.run() => {}
             }
         });
-        Ok(Replica { node, decoded: Host::decoded, host, numbers: Arc::default(), version })
+        let decoded = |host: &Members, update: &T::Update| readable::decoded(host, update).ok();
+        Ok(Replica { node, decoded, host, contacts, numbers: Arc::default(), version, _clones })
     }
+}
+
+/// Returns a channel with the node's version. It takes all indications that answer no call.
+fn follow_version<R, T: Send + 'static>(node: &Handle<R, Response<T>>) -> watch::Receiver<VectorClock> {
+    let (sender, receiver) = watch::channel(VectorClock::default());
+    let mut indications = node.indications();
+    env::spawn(async move {
+        while let Some(indication) = indications.next().await {
+            if let Response::Changed(version) = indication {
+                invariant!(sender.borrow().at_most(&version), "a replica must not go back to {version:?}");
+                sender.send_replace(version);
+            }
+        }
+    });
+    receiver
 }
 
 impl<T: Mergeable> Replica<T> {
@@ -133,10 +216,11 @@ impl<T: Mergeable> Replica<T> {
     ///
     /// # Errors
     ///
-    /// Fails if the type refuses the edit, or the node has stopped. A value that could not be read back stops the
-    /// node before it is stored or sent.
+    /// Fails if the type refuses the edit, or the node has stopped. [`node::Error::Encoding`] refuses an edit that
+    /// could not be read back, or that uses an enum variant or a field that a known peer's release lacks. It has then
+    /// had no effect.
     pub async fn edit(&self, edit: T::Edit) -> Result<(), Error> {
-        self.call(|number| Request::Edit { number, edit }).await.map(drop)
+        self.call(|number| Request::Edit(number, edit)).await.map(drop)
     }
 
     /// Returns the value of this replica, which may lack edits of its peers.
@@ -145,10 +229,13 @@ impl<T: Mergeable> Replica<T> {
     ///
     /// Fails if the node has stopped.
     pub async fn read(&self) -> Result<T, Error> {
-        match self.call(|number| Request::Read { number }).await? {
-            Indication::Value(_, read) => Ok(read.value),
-            _ => unreachable!("a read returns the value"),
-        }
+        Ok(self.read_with_version().await?.value)
+    }
+
+    /// Returns what this replica knows about itself and its peers. It never waits.
+    pub fn status(&self) -> Status {
+        let version = self.version.borrow().clone();
+        self.contacts.status(version, &self.host)
     }
 
     /// Returns a channel with the replica's version: the number of edits that it has from each process.
@@ -170,14 +257,18 @@ impl<T: Mergeable> Replica<T> {
         self.node.stopped().await
     }
 
+    async fn read_with_version(&self) -> Result<Versioned<T>, Error> {
+        match self.call(Request::Read).await? {
+            Response::Value(_, copy) => Ok(copy),
+            _ => unreachable!("a read returns the value"),
+        }
+    }
+
     async fn call(&self, request: impl FnOnce(u64) -> Request<T::Edit>) -> Result<Response<T>, Error> {
-        let number_of = |indication: &Response<T>| match indication {
-            Indication::Edited(number) | Indication::Value(number, _) | Indication::Refused(number, _) => Some(*number),
-            _ => None,
-        };
         let number = self.numbers.fetch_add(1, Relaxed);
-        match self.node.call_numbered(request(number), number, number_of).await? {
-            Indication::Refused(_, refusal) => Err(Error::Failed(refusal)),
+        match self.node.call_numbered(request(number), number, Response::number).await? {
+            Response::Rejected(_, Rejection::OfType(refusal)) => Err(Error::Failed(refusal)),
+            Response::Rejected(_, Rejection::Unreadable(reason)) => Err(node::Error::Encoding(reason).into()),
             response => Ok(response),
         }
     }

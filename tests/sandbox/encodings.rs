@@ -75,14 +75,16 @@ async fn a_peer_that_the_application_adds_uses_cbor_too() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_late_unreadable_edit_is_neither_acknowledged_nor_stored() {
+async fn a_late_unreadable_edit_is_refused_and_stops_no_node() {
     let sandbox = Sandbox::new(3);
     let first = set(&sandbox, 0, None).await.unwrap();
     for _ in 0..150 {
         first.edit(Edit::Add(USER)).await.unwrap();
     }
-    first.edit(Edit::Add(UNREADABLE)).await.unwrap_err();
-    first.stopped().await;
+    let refused = first.edit(Edit::Add(UNREADABLE)).await;
+    assert!(matches!(refused, Err(CallError::Node(Error::Encoding(_)))), "{refused:?}");
+    first.edit(Edit::Add(USER)).await.unwrap();
+    first.shutdown().await.unwrap();
     let replicas = [set::<Item>(&sandbox, 0, None).await.unwrap(), set(&sandbox, 1, None).await.unwrap()];
     sleep(Duration::from_secs(10)).await;
     assert!(replicas[1].read().await.unwrap().iter().eq(&[USER]));

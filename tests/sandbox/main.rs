@@ -2,6 +2,7 @@
 
 #[path = "../scenarios/chain.rs"]
 mod chain;
+mod crdts;
 mod divergence;
 mod encodings;
 mod features;

@@ -56,6 +56,11 @@ impl<'d> Input<'d> {
         Input { blocks: blocks.into(), ..Input::new(&[]) }
     }
 
+    /// Returns the number of bytes that were read from a slice.
+    pub fn offset(&self) -> usize {
+        self.position
+    }
+
     pub fn is_finished(&self) -> bool {
         self.position == self.window.len() && self.blocks.is_empty() && self.packed == 0 && self.peeked.is_none()
     }

@@ -24,6 +24,7 @@ mod input;
 mod item;
 mod large;
 mod new_fields;
+mod new_variants;
 mod order;
 mod ser;
 mod shape;
@@ -36,6 +37,7 @@ pub use by_encoding::ByEncoding;
 pub(super) use digest::Digest;
 pub(super) use large::cbor_length;
 pub(super) use new_fields::without_new_fields;
+pub(super) use new_variants::new_variant;
 pub(super) use shape::{Format, Shape};
 pub(super) use specimen::{Specimen, specimen};
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The types of an application's commands and snapshot parts, or of its keys and values.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(crate) struct Format {
     pub command: Shape,
     pub part: Shape,
@@ -15,7 +15,7 @@ pub(crate) struct Format {
 
 /// A type, as a tree. A key is the path to a node, such as `/2/0`. A value is the node's kind, followed by a comma and
 /// a name for each child. A part of the type that could not be traced has no node.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub(crate) struct Shape(pub BTreeMap<String, String>);
 
@@ -69,20 +69,38 @@ impl Shape {
 
     /// Like [`appended_variants`](Self::appended_variants) for CBOR, in which fields and variants may move.
     pub fn added_variants(&self, old: &Shape) -> BTreeSet<String> {
-        let mut added = BTreeSet::new();
+        self.extended_enums(old).into_iter().flat_map(|(_, added)| added).map(String::from).collect()
+    }
+
+    /// Returns each enum that has [added variants](Self::added_variants): all of its variants, and those.
+    pub(super) fn extended_enums(&self, old: &Shape) -> Vec<(BTreeSet<&str>, Vec<&str>)> {
+        let mut enums = Vec::new();
         let mut pending = Vec::from_iter(self.root().zip(old.root()));
         while let Some((new, old)) = pending.pop() {
+            let mut added = Vec::new();
             for (index, name) in new.names.iter().enumerate().filter(|_| new.kind == old.kind) {
                 if name.is_empty() {
                     pending.extend(new.child(index).zip(old.child(index)));
                 } else if new.kind == VARIANTS && old.lacks(name) {
-                    added.insert(name.to_string());
+                    added.push(*name);
                 } else {
                     pending.extend(new.child(index).zip(old.named(name)));
                 }
             }
+            if !added.is_empty() {
+                enums.push((BTreeSet::from_iter(new.names), added));
+            }
         }
-        added
+        enums
+    }
+
+    /// Returns the shape of a field or a variant.
+    pub fn child(&self, index: usize) -> Shape {
+        let prefix = format!("/{index}");
+        let within = |path: &str| {
+            path.strip_prefix(&prefix).filter(|rest| rest.is_empty() || rest.starts_with('/')).map(String::from)
+        };
+        Shape(self.0.iter().filter_map(|(path, node)| Some((within(path)?, node.clone()))).collect())
     }
 
     pub(super) fn root(&self) -> Option<Node<'_>> {

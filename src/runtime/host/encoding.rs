@@ -9,6 +9,7 @@ use crate::runtime::Encoding::{self, Cbor, Postcard};
 use crate::runtime::codec::Format;
 use serde::Deserialize;
 use serde_json::{Map, Value};
+use std::collections::BTreeMap;
 
 /// The field of the program with the types of its keys and values.
 const TYPES: &str = "types";
@@ -77,13 +78,49 @@ impl Members {
 
     /// Records the types of the keys and values, unless they could misread data in the `stored` encoding.
     pub(in crate::runtime) fn set_types(&self, types: &Format, stored: Encoding) -> Result<(), String> {
-        let recorded = self.get(TYPES).filter(|_| self.is_admitted());
-        if let Some(difference) = recorded.and_then(|recorded| difference(types, &recorded, stored)) {
+        let recorded = self.get::<Format>(TYPES).filter(|_| self.is_admitted());
+        if let Some(difference) = recorded.as_ref().and_then(|recorded| difference(types, recorded, stored)) {
             let path = self.directory.display();
             return Err(format!("{path} was written with other types: {difference}; run the program that wrote it"));
         }
         self.set(TYPES, types);
+        if let Some(former) = recorded.filter(|former| former != types) {
+            let Record { stores, other_types, .. } = &mut *self.record();
+            for peer in stores.keys() {
+                other_types.entry(*peer).or_insert_with(|| former.clone());
+            }
+            other_types.retain(|_, theirs| theirs != types);
+        }
         Ok(())
+    }
+
+    /// Notes the types of a peer that has introduced itself with these fields.
+    pub(super) fn note_types_of(&self, peer: usize, fields: &Map<String, Value>) {
+        let (Some(own), Some(theirs)) = (self.get::<Value>(TYPES), fields.get(TYPES)) else { return };
+        if self.is_client(peer) {
+            return;
+        }
+        let theirs = Format::deserialize(theirs).ok().filter(|_| *theirs != own);
+        let mut record = self.record();
+        let before = match theirs.clone() {
+            Some(theirs) => record.other_types.insert(peer, theirs),
+            None => record.other_types.remove(&peer),
+        };
+        drop(record);
+        if before != theirs {
+            self.notify();
+        }
+    }
+
+    /// Returns the types with which each [known peer](Self::known_peers) was last seen, where they differ from this
+    /// node's.
+    pub(in crate::runtime) fn other_types(&self) -> BTreeMap<usize, Format> {
+        let mut types = self.record().other_types.clone();
+        if !types.is_empty() {
+            let known = self.known_peers();
+            types.retain(|peer, _| known.contains(peer));
+        }
+        types
     }
 }
 

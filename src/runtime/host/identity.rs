@@ -191,6 +191,7 @@ impl Introductions for Members {
             let is_same_storage = self.record().stores.get(&peer).is_none_or(|it| *it == theirs.credentials.store);
             if is_peer && is_same_storage {
                 self.hear_announcement(peer, &theirs.synod);
+                self.note_types_of(peer, &theirs.application);
             }
         }
         let mut live = self.live();

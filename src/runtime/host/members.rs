@@ -276,6 +276,13 @@ impl Members {
         addresses
     }
 
+    /// Returns the nodes whose storage this one has recorded, and that still have an address.
+    pub(in crate::runtime) fn known_peers(&self) -> Vec<usize> {
+        let record = self.record();
+        let addresses = record.addresses();
+        record.stores.keys().copied().filter(|id| addresses.get(*id).is_some_and(|it| !it.is_empty())).collect()
+    }
+
     /// Returns whether the log or a peer says that the node was removed.
     pub fn is_removed(&self, id: usize) -> bool {
         let gossiped = self.live().gossip.as_ref().is_some_and(|view| view.changes.removes(id));

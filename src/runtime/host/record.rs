@@ -10,6 +10,7 @@ use super::Changes;
 use super::features::Features;
 use super::founding::Founding;
 use crate::runtime::Encoding;
+use crate::runtime::codec::Format;
 use crate::runtime::env::{self, fs};
 use crate::runtime::store::Moment;
 use crate::runtime::store::disk::replace_file;
@@ -97,6 +98,9 @@ pub(super) struct Record {
     /// If that is CBOR, the peers that still use postcard.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub postcard_peers: BTreeSet<usize>,
+    /// The types of each peer's keys and values, where they differ from this node's.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub other_types: BTreeMap<usize, Format>,
     /// The features that have started, and the last announcement of each peer.
     #[serde(default)]
     pub features: Features,
@@ -148,6 +152,7 @@ impl Record {
             seen: BTreeMap::new(),
             encoding: Encoding::Postcard,
             postcard_peers: BTreeSet::new(),
+            other_types: BTreeMap::new(),
             features: Features::default(),
             application: Map::new(),
         }

@@ -70,6 +70,8 @@ pub enum Error {
     /// Too many processes have restarted to [recover](super::Handle::recovered) from one another. The text gives the
     /// reason. The outcome of the request is unknown, and the node keeps running.
     Unrecoverable(String),
+    /// A backup could not be written or restored. The text gives the reason.
+    Backup(String),
 }
 
 impl fmt::Display for Error {
@@ -108,7 +110,7 @@ impl fmt::Display for Error {
             Error::AnswersPanicked(said) => {
                 write!(f, "the call's response predicate panicked: {said}")
             }
-            Error::Encoding(reason) => f.write_str(reason),
+            Error::Encoding(reason) | Error::Backup(reason) => f.write_str(reason),
             Error::Unrecoverable(reason) => write!(f, "cannot recover: {reason}"),
             Error::RuntimeEnded => write!(f, "the node's tokio runtime has shut down"),
             Error::ShutDown => write!(f, "the node has been shut down"),

@@ -28,6 +28,7 @@
 //! # }
 //! ```
 
+mod backups;
 mod cluster;
 mod deployment;
 mod dynamo;
@@ -69,6 +70,8 @@ pub struct Scenario {
     encoding: Encoding,
     /// The releases of a replicated state machine.
     releases: Vec<Release>,
+    /// Whether the service has a second release.
+    deploys: bool,
 }
 
 impl Scenario {
@@ -99,9 +102,10 @@ impl Scenario {
         Self::of_replicas(observed::on_disk(empty), true, command)
     }
 
-    /// Simulates [replicas](super::crdt::Replica) of an observed-remove set. The elements must be distinct.
+    /// Simulates [replicas](super::crdt::Replica) of an observed-remove set, with backups and with a second release
+    /// that adds a kind of element. The elements must be distinct.
     pub fn or_set<V: Data + Serialize + DeserializeOwned>(element: fn(u64) -> V) -> Self {
-        Self::of(move |_| set::Set::new(element))
+        Scenario { deploys: true, ..Self::of(move |_| set::Set::new(element)) }
     }
 
     /// Simulates [Dynamo](super::dynamo) with N = 3 and R = W = 2. The values must be distinct.
@@ -167,7 +171,7 @@ impl Scenario {
     }
 
     fn plan(&self, seed: u64) -> Plan {
-        Plan::generate(seed, self.releases.len() > 1)
+        Plan::generate(seed, self.deploys)
     }
 
     async fn run_plan(&self, seed: u64, plan: Plan) -> Report {
@@ -194,6 +198,7 @@ impl Scenario {
             operator: Box::new(move |run, plan| Box::pin(operator::operate(new(&run), run, plan))),
             encoding: Encoding::Cbor,
             releases: Vec::new(),
+            deploys: false,
         }
     }
 
@@ -207,7 +212,11 @@ impl Scenario {
     }
 
     fn of_releases(releases: Vec<Release>) -> Self {
-        Scenario { releases: releases.clone(), ..Self::of(move |run| replica::Replicas::new(run, releases.clone())) }
+        Scenario {
+            releases: releases.clone(),
+            deploys: releases.len() > 1,
+            ..Self::of(move |run| replica::Replicas::new(run, releases.clone()))
+        }
     }
 }
 

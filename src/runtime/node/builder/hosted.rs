@@ -140,8 +140,22 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
     where
         A::Storage: Patch,
     {
+        self.start_encoded_on(members, store, tcp, CborTcp::new).await
+    }
+
+    /// Like [`start_encoded`](Self::start_encoded). `finish` may add settings to the transport.
+    pub(in crate::runtime) async fn start_encoded_on(
+        self,
+        members: Arc<Members>,
+        store: Disk<A::Storage, CborChanges>,
+        tcp: Tcp,
+        finish: impl FnOnce(Tcp) -> CborTcp,
+    ) -> Result<Handle<A::Request, A::Indication>, Error>
+    where
+        A::Storage: Patch,
+    {
         let policy = Policy::node(self.parts.remedy);
-        self.on_host(members, store, tcp, policy, CborTcp::new).start().await
+        self.on_host(members, store, tcp, policy, finish).start().await
     }
 
     fn site(

@@ -3,16 +3,12 @@
 use super::{Deployment, OnReplicas, Origin};
 use crate::runtime::env::fs::{self, File, Mode};
 use crate::runtime::env::lock;
-use crate::runtime::env::simulated::{Operation, disk};
 use crate::runtime::replica::Options;
-use crate::runtime::scenario::cluster::{Cluster, DELAY};
+use crate::runtime::scenario::cluster::Cluster;
 use crate::runtime::scenario::mistakes::Mistake;
 use crate::runtime::scenario::operator::Target;
-use std::io::{self, Write};
-use std::path::{Path, PathBuf};
-
-/// The first of the machines that store one backup each.
-const BACKUP_MACHINES: usize = 1 << 20;
+use std::io::Write;
+use std::path::PathBuf;
 
 /// A new cluster, which must begin with all commands up to `index`.
 pub struct Successor {
@@ -43,54 +39,23 @@ impl<S: OnReplicas> Cluster<S> {
                 None => options,
             },
             (Origin::Empty, _) | (_, Some(Mistake::Restore)) => options,
-            (Origin::Backup(file), Some(Mistake::DamagedBackup)) => {
-                let damaged = file.with_extension(format!("damaged-{}", self.run.next_number()));
-                // If the disk fails, the copy is missing or truncated, which is as good a mistake.
-                let _ = self.copy_with_damage(file, &damaged);
-                options.restore(damaged)
-            }
+            (Origin::Backup(file), Some(Mistake::DamagedBackup)) => options.restore(self.run.damaged_copy(file)),
             (Origin::Backup(file), _) => options.restore(file),
             (Origin::Survivor(directory), _) => options.recover_with_data_loss(directory),
         }
     }
-
-    fn copy_with_damage(&self, from: &Path, to: &Path) -> io::Result<()> {
-        let mut bytes = fs::read(from)?;
-        let position = self.run.world.below(bytes.len());
-        match self.run.world.below(3) {
-            0 => bytes[position] ^= 1 << self.run.world.below(8),
-            1 => bytes.truncate(position),
-            _ => bytes.truncate(position - position % 4096),
-        }
-        File::open(to, Mode::Truncate)?.write_all(&bytes)
-    }
 }
 
 impl<S: OnReplicas> Target<S> {
-    /// The machine that gets the backup may fail meanwhile, and loses its power afterwards.
     pub async fn back_up(&mut self) -> Option<PathBuf> {
         let cluster = self.cluster.clone();
         let run = &cluster.run;
         let handle = self.member(|member| member.handle.clone().filter(|_| !member.is_old_copy))?;
-        self.note("back up");
-        let machine = BACKUP_MACHINES + run.next_number() as usize;
-        let failing = (self.pick(&[Operation::Write, Operation::Sync]), self.any_magnitude(0..=7));
-        run.world.faults(machine, |faults| {
-            faults.disk_delay = DELAY;
-            faults.failing = run.one_in(4).then_some(failing);
-        });
-        let file = disk::volume(machine).join("backup");
         let seen = cluster.service.seen();
-        let process = run.start(machine);
-        let path = file.clone();
-        let result = process.run(Box::pin(async move { S::replica(&handle).backup(path).await })).await;
-        process.terminate().await;
-        run.world.lose_power(machine);
-        let index = result?.ok()?;
+        let (file, index) =
+            self.write_backup(|file| async move { S::replica(&handle).backup(file).await.ok() }).await?;
         if index < seen {
             run.fail(format!("a backup misses commands: it has {index} of {seen}"));
-        } else if !fs::exists(&file) {
-            run.fail("a power loss has deleted a backup".into());
         }
         *lock(&cluster.service.deployment().backup) = Some((file.clone(), index));
         Some(file)

@@ -1,18 +1,25 @@
 //! The workload and the oracle of a CRDT: replicas converge, and keep every acknowledged edit.
 
+mod operations;
+mod releases;
+
 use super::cluster::{Cluster, within};
+use super::member::Member;
 use super::mistakes::Mistake;
+use super::operator::Target;
 use super::service::{Exit, Service, had_no_effect};
-use crate::crdt::or_set::{Edit, OrSet};
 use crate::event::Data;
-use crate::runtime::crdt::Replica;
 use crate::runtime::env::lock;
 use crate::runtime::lock::Locks;
 use crate::runtime::{Config, Options, host};
+use operations::{Backup, HOLDOUT};
+use releases::{Element, Handle, on_replica};
 use serde::{Serialize, de::DeserializeOwned};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::path::PathBuf;
 use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -22,7 +29,11 @@ const PROBE: Duration = Duration::from_secs(10);
 pub(super) struct Set<V> {
     element: fn(u64) -> V,
     /// The last edit of each element.
-    edits: Mutex<BTreeMap<V, LastEdit>>,
+    edits: Mutex<BTreeMap<Element<V>, LastEdit>>,
+    backup: Mutex<Option<Backup<V>>>,
+    restored_from: Option<PathBuf>,
+    /// Whether every start is one of the next release.
+    is_deployed: AtomicBool,
 }
 
 #[derive(Clone, Copy)]
@@ -33,32 +44,47 @@ struct LastEdit {
 
 #[derive(Clone, Copy)]
 struct Acknowledgment {
-    member: usize,
-    /// The number of volumes that the member had lost by then.
-    losses: usize,
+    /// The member, and the number of volumes that it had lost by then. An edit in the restored backup has none.
+    author: Option<(usize, usize)>,
     /// Orders it with the starts of reads.
     number: u64,
 }
 
+impl Acknowledgment {
+    fn is_known_to(self, member: usize, losses: usize) -> bool {
+        self.author.is_none_or(|author| author == (member, losses))
+    }
+}
+
 impl<V> Set<V> {
     pub fn new(element: fn(u64) -> V) -> Self {
-        Set { element, edits: Mutex::default() }
+        Set {
+            element,
+            edits: Mutex::default(),
+            backup: Mutex::default(),
+            restored_from: None,
+            is_deployed: false.into(),
+        }
     }
 }
 
 impl<V: Data + Serialize + DeserializeOwned> Cluster<Set<V>> {
     /// A replica has every edit that it has acknowledged, also after a restart.
-    async fn read(&self, id: usize, replica: &Replica<OrSet<V>>, limit: Duration) -> Result<BTreeSet<V>, String> {
+    async fn read(&self, id: usize, replica: &Handle<V>, limit: Duration) -> Result<BTreeSet<Element<V>>, String> {
         let losses = self.member(id, |member| member.losses);
         let started = self.run.next_number();
         let set = timeout(limit, replica.read()).await.map_err(|error| error.to_string())?;
-        let set = BTreeSet::from_iter(set.map_err(|error| error.to_string())?.iter().cloned());
+        let set = set.map_err(|error| error.to_string())?;
+        let status = on_replica!(replica, it => it.status());
+        if status.cannot_read || status.peers.values().any(|peer| peer.state_differs || peer.cannot_read) {
+            self.run.fail(format!("a healthy replica reports a fault: {}: {status:?}", self.name(id)));
+        }
         let edits = lock(&self.service.edits);
         if let Some(foreign) = set.iter().find(|element| !edits.contains_key(element)) {
             self.run.fail(format!("a foreign or refused element was merged: {foreign:?}"));
         }
-        let is_own = |it: Acknowledgment| it.member == id && it.losses == losses && it.number < started;
-        let is_lost = |(element, edit): (&V, &LastEdit)| {
+        let is_own = |it: Acknowledgment| it.is_known_to(id, losses) && it.number < started;
+        let is_lost = |(element, edit): (&Element<V>, &LastEdit)| {
             edit.acknowledged.is_some_and(is_own) && set.contains(element) != edit.adds
         };
         if edits.iter().any(is_lost) {
@@ -67,21 +93,22 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Set<V>> {
         Ok(set)
     }
 
-    /// Removes an element, or else adds a new one. Returns the element.
+    fn new_element(&self) -> Element<V> {
+        Element::Plain((self.service.element)(self.run.next_number()))
+    }
+
     async fn edit(
         &self,
         id: usize,
-        replica: &Replica<OrSet<V>>,
-        removed: Option<V>,
+        replica: &Handle<V>,
+        element: Element<V>,
+        adds: bool,
         limit: Duration,
-    ) -> Result<V, String> {
+    ) -> Result<(), String> {
         let losses = self.member(id, |member| member.losses);
-        let adds = removed.is_none();
-        let element = removed.unwrap_or_else(|| (self.service.element)(self.run.next_number()));
         lock(&self.service.edits).insert(element.clone(), LastEdit { adds, acknowledged: None });
-        let edit = if adds { Edit::Add(element.clone()) } else { Edit::Remove(element.clone()) };
-        let edited =
-            timeout(limit, replica.edit(edit)).await.map_err(|_| format!("{} does not answer", self.name(id)))?;
+        let edited = timeout(limit, replica.edit(element.clone(), adds)).await;
+        let edited = edited.map_err(|_| format!("{} does not answer", self.name(id)))?;
         if adds && edited.as_ref().is_err_and(had_no_effect) {
             // The element is foreign if it appears anywhere.
             lock(&self.service.edits).remove(&element);
@@ -89,14 +116,14 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Set<V>> {
         edited.map_err(|error| format!("{}: {error}", self.name(id)))?;
         self.count_acknowledgment(id);
         if let Some(last) = lock(&self.service.edits).get_mut(&element).filter(|last| last.adds == adds) {
-            last.acknowledged = Some(Acknowledgment { member: id, losses, number: self.run.next_number() });
+            last.acknowledged = Some(Acknowledgment { author: Some((id, losses)), number: self.run.next_number() });
         }
-        Ok(element)
+        Ok(())
     }
 }
 
 impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
-    type Handle = Replica<OrSet<V>>;
+    type Handle = Handle<V>;
 
     const RECORD: &str = host::FILE;
     const ADDRESSES: Option<usize> = Some(6);
@@ -116,30 +143,36 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
         Set::new(self.element)
     }
 
+    fn successor(cluster: &Cluster<Self>) -> Option<Self> {
+        cluster.service.restored()
+    }
+
     async fn open(
         cluster: &Cluster<Self>,
         id: usize,
-        config: Config,
+        mut config: Config,
         mistake: Option<Mistake>,
     ) -> Result<Self::Handle, Exit> {
         let directory = cluster.directory(id);
         if mistake == Some(Mistake::Application) {
             return Err(Locks::open(Options::from_config(directory, config)).await?.replica().stopped().await.into());
         }
-        // No client adds this element, so it counts as foreign if it is ever read.
-        let foreign = (mistake == Some(Mistake::SharedSetting)).then(|| (cluster.service.element)(0));
-        let initial = OrSet::from_iter(foreign);
-        Ok(Replica::open(initial, config, directory).await?)
+        let is_deployed = cluster.service.is_deployed.load(Relaxed);
+        for lost in cluster.those(|member| member.is_retired).into_iter().filter(|_| is_deployed) {
+            config.addresses[lost].clear();
+        }
+        let is_next = is_deployed || cluster.member(id, |member| member.is_upgraded);
+        Ok(Handle::open(is_next, cluster.start_of(id, mistake.as_ref()), config, directory).await?)
     }
 
     /// The version of a replica never decreases while it runs.
     async fn watch(cluster: &Cluster<Self>, id: usize, replica: &Self::Handle) -> Exit {
-        let mut versions = replica.subscribe();
+        let mut versions = on_replica!(replica, it => it.subscribe());
         let mut last = versions.borrow_and_update().clone();
         loop {
             tokio::select! {
                 biased;
-                error = replica.stopped() => return error.into(),
+                error = async { on_replica!(replica, it => it.stopped().await) } => return error.into(),
                 Ok(()) = versions.changed() => {}
             }
             let version = versions.borrow_and_update().clone();
@@ -153,12 +186,28 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
     }
 
     async fn shutdown(replica: &Self::Handle) {
-        let _ = replica.shutdown().await;
+        let _ = on_replica!(replica, it => it.shutdown().await);
     }
 
     /// Every replica lists all addresses from its first start.
     async fn change(_: &Cluster<Self>, _: usize, _: bool) -> Result<(), String> {
         Ok(())
+    }
+
+    async fn deploy(cluster: &Cluster<Self>, id: usize, is_next: bool) {
+        let may_change = id != HOLDOUT && !cluster.service.is_deployed.load(Relaxed);
+        if may_change && cluster.member(id, |member| std::mem::replace(&mut member.is_upgraded, is_next)) != is_next {
+            cluster.run.note(format!("{} {}", if is_next { "upgrade" } else { "roll back" }, cluster.name(id)));
+            cluster.member(id, Member::kill);
+        }
+    }
+
+    async fn back_up(target: &mut Target<Self>) {
+        target.back_up_set().await;
+    }
+
+    async fn exercise(target: &mut Target<Self>) {
+        target.complete_deployment().await;
     }
 
     async fn call(cluster: &Cluster<Self>) {
@@ -168,16 +217,23 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
         // The set stays small enough to be read at each call.
         let odds = if set.len() < 100 { 3 } else { 1 };
         let removed = run.pick(&Vec::from_iter(set)).filter(|_| run.one_in(odds));
-        let _ = cluster.edit(id, &replica, removed, run.deadline()).await;
+        let adds = removed.is_none();
+        let element = removed.unwrap_or_else(|| cluster.new_element());
+        let _ = cluster.edit(id, &replica, element, adds, run.deadline()).await;
+        if run.one_in(4) {
+            cluster.try_novel_element(id, &replica).await;
+        }
     }
 
     /// Each member must also get the edits of the others.
     async fn probe(cluster: &Cluster<Self>, members: &[(usize, Self::Handle)]) -> Result<(), String> {
         let mut added = Vec::new();
         for (id, replica) in members {
-            added.push(cluster.edit(*id, replica, None, PROBE).await?);
+            let element = cluster.new_element();
+            cluster.edit(*id, replica, element.clone(), true, PROBE).await?;
+            added.push(element);
         }
-        let is_kept = |element: &&V| lock(&cluster.service.edits)[*element].adds;
+        let is_kept = |element: &&Element<V>| lock(&cluster.service.edits)[*element].adds;
         for (id, replica) in members {
             let has_all = || async {
                 let set = cluster.read(*id, replica, PROBE).await?;
@@ -198,11 +254,18 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
         }
         let set = sets.first().filter(|_| sets.len() == 1).ok_or("the replicas differ")?;
         // An edit is durable on one replica only, and may be lost with that replica's volume.
-        let is_kept =
-            |it: Acknowledgment| cluster.member(it.member, |member| member.losses == it.losses && member.is_intact());
+        let has_volume = |(id, losses)| cluster.member(id, |member| member.losses == losses && member.is_intact());
+        let is_kept = |it: Acknowledgment| it.author.is_none_or(has_volume);
         for (element, LastEdit { adds, acknowledged }) in &*lock(&cluster.service.edits) {
             if acknowledged.is_some_and(is_kept) && set.contains(element) != *adds {
                 return Err(format!("an acknowledged edit of {element:?} is lost"));
+            }
+        }
+        for (id, replica) in members {
+            let status = on_replica!(replica, it => it.status());
+            let is_current = |peer: &usize| status.peers.get(peer).is_some_and(|peer| peer.lacks == Some(0));
+            if !members.iter().all(|(peer, _)| peer == id || is_current(peer)) {
+                return Err(format!("{} does not show that its peers have all edits: {status:?}", cluster.name(*id)));
             }
         }
         Ok(())

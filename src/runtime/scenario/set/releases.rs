@@ -1,0 +1,92 @@
+//! The two releases of the application, and one handle for both.
+
+use crate::crdt::or_set::{Edit, OrSet};
+use crate::event::Data;
+use crate::runtime::crdt::{Error, Replica};
+use crate::runtime::{Config, node};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+/// An element of the first release.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum FirstElement<V> {
+    Plain(V),
+}
+
+/// An element of the next release.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Element<V> {
+    Plain(V),
+    Novel(V),
+}
+
+/// The arguments of a start.
+pub enum Start<V> {
+    /// The initial value has this element, or none.
+    Open(Option<V>),
+    Restore(PathBuf),
+}
+
+#[derive(Clone)]
+pub enum Handle<V: Data> {
+    First(Replica<OrSet<FirstElement<V>>>),
+    Next(Replica<OrSet<Element<V>>>),
+}
+
+/// Evaluates an expression for the replica of either release.
+macro_rules! on_replica {
+    ($handle:expr, $replica:ident => $expression:expr) => {
+        match $handle {
+            Handle::First($replica) => $expression,
+            Handle::Next($replica) => $expression,
+        }
+    };
+}
+pub(super) use on_replica;
+
+impl<V: Data + Serialize + DeserializeOwned> Handle<V> {
+    pub async fn open(is_next: bool, start: Start<V>, config: Config, directory: PathBuf) -> Result<Self, node::Error> {
+        if is_next {
+            open(start, Element::Plain, config, directory).await.map(Handle::Next)
+        } else {
+            open(start, FirstElement::Plain, config, directory).await.map(Handle::First)
+        }
+    }
+
+    pub async fn read(&self) -> Result<BTreeSet<Element<V>>, Error> {
+        Ok(match self {
+            Handle::First(replica) => {
+                replica.read().await?.iter().map(|FirstElement::Plain(value)| Element::Plain(value.clone())).collect()
+            }
+            Handle::Next(replica) => replica.read().await?.iter().cloned().collect(),
+        })
+    }
+
+    pub async fn edit(&self, element: Element<V>, adds: bool) -> Result<(), Error> {
+        match (self, element) {
+            (Handle::First(replica), Element::Plain(value)) => {
+                replica.edit(edit(FirstElement::Plain(value), adds)).await
+            }
+            (Handle::First(_), Element::Novel(_)) => unreachable!("the first release has no such element"),
+            (Handle::Next(replica), element) => replica.edit(edit(element, adds)).await,
+        }
+    }
+}
+
+async fn open<V, E: Data + Serialize + DeserializeOwned>(
+    start: Start<V>,
+    plain: fn(V) -> E,
+    config: Config,
+    directory: PathBuf,
+) -> Result<Replica<OrSet<E>>, node::Error> {
+    match start {
+        Start::Open(initial) => Replica::open(OrSet::from_iter(initial.map(plain)), config, directory).await,
+        Start::Restore(backup) => Replica::restore(backup, config, directory).await,
+    }
+}
+
+fn edit<E>(element: E, adds: bool) -> Edit<E> {
+    if adds { Edit::Add(element) } else { Edit::Remove(element) }
+}
