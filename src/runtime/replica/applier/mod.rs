@@ -16,6 +16,8 @@ mod sender;
 mod spool;
 mod thread;
 
+pub(crate) use outputs::KEPT_OUTPUTS;
+
 use crate::runtime::env::{self, Tunable, invariant};
 use crate::runtime::replica::error::{Error, catch_panic};
 use crate::runtime::replica::log::transfer::Transfer;

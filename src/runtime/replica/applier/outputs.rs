@@ -12,7 +12,7 @@ const SLOW_REPLAY: Tunable<Duration> =
     Tunable::new("slow replay", Duration::from_secs(1), Duration::from_millis(0)..=Duration::from_secs(1));
 
 /// The number of sessions whose outputs are kept. Their size is unknown, so that is far fewer than the engine has.
-const KEPT: Tunable<usize> = Tunable::new("session outputs", 1024, 24..=32);
+pub(crate) const KEPT_OUTPUTS: Tunable<usize> = Tunable::new("session outputs", 1024, 24..=32);
 
 pub(super) struct Outputs<A: Application> {
     /// Each session's index, and its output unless a caller has taken the only copy.
@@ -31,7 +31,7 @@ impl<A: Application> Outputs<A> {
             "output {index} must not replace a later one of session {session}"
         );
         self.sessions.insert(session, (index, output));
-        if self.sessions.len() > KEPT.get() {
+        if self.sessions.len() > KEPT_OUTPUTS.get() {
             let oldest = self.sessions.iter().min_by_key(|(_, (index, _))| *index).map(|(session, _)| *session);
             self.sessions.remove(&oldest.expect("there are some"));
             invariant!(self.sessions.contains_key(&session), "the newest output, {index}, must not be evicted");

@@ -6,6 +6,7 @@ use crate::runtime::Encoding;
 use crate::runtime::codec::Format;
 use crate::runtime::codec::{Digest, Specimen};
 use crate::runtime::env::{BoxFuture, fs};
+use crate::runtime::replica::applier;
 use crate::runtime::replica::calls::handle::Replica;
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::log::engine;
@@ -133,6 +134,11 @@ pub fn has_keys(replica: &Replica<Command, Output>) -> bool {
 /// Returns the number of sessions that a cluster keeps in this run.
 pub fn session_limit() -> u64 {
     engine::SESSIONS.get()
+}
+
+/// Returns the number of sessions whose outputs a replica keeps in this run.
+pub fn kept_outputs() -> u64 {
+    applier::KEPT_OUTPUTS.get() as u64
 }
 
 fn opener<C, A>(new: impl Fn(&Observer) -> A + Send + Sync + 'static) -> Opener

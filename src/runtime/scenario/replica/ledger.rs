@@ -55,6 +55,11 @@ impl Ledger {
         }
     }
 
+    /// Returns the highest index that any replica has applied.
+    pub fn last_index(&self) -> u64 {
+        self.log.last_key_value().map_or(0, |(index, _)| *index)
+    }
+
     pub fn propose(&mut self, number: u64) {
         self.commands.insert(number, Command { after: self.seen, index: None, is_refused: false, retention: None });
     }

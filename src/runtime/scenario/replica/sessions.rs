@@ -70,7 +70,9 @@ impl Cluster<Replicas> {
             Some(Err(Error::SessionExpired)) => return,
             Some(Ok(output)) if self.run.one_in(6) => {
                 let retry = replica.propose_once(&mut before.clone(), command).await;
-                if self.on_result(id, number, retry.as_ref()) && retry.is_err() && output.has_copy {
+                // In a burst, the outputs of other sessions may have displaced this one.
+                let is_recent = lock(&self.service.ledger).last_index() - output.index < observed::kept_outputs();
+                if self.on_result(id, number, retry.as_ref()) && retry.is_err() && output.has_copy && is_recent {
                     self.run.fail(format!("a retry lost its output: command {number} at {}", self.name(id)));
                 }
             }
