@@ -141,7 +141,8 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
     async fn start(given: Given<T>, config: Config, directory: PathBuf) -> Result<Self, node::Error> {
         let path = directory.clone();
         let origin = host::blocking(move || Origin::find(given, &path)).await??;
-        let (mut value, description) = readable::initial(origin.value.clone().into_initial())?;
+        let (mut value, description) =
+            readable::initial(origin.value.clone().into_initial()).map_err(node::Error::Encoding)?;
         if origin.keeps_edit_ids() {
             tracing::warn!("{directory:?} began with a value built by edits, and can diverge; move to a new cluster");
             value = origin.value;

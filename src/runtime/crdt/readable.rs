@@ -77,9 +77,7 @@ fn novelty<U: Serialize + DeserializeOwned>(
 }
 
 /// Returns an initial value as it would arrive in a snapshot, and its description for the host.
-pub(super) fn initial<T: Mergeable<Part: Serialize + DeserializeOwned>>(
-    value: T,
-) -> Result<(T, InitialValue), node::Error> {
+pub(super) fn initial<T: Mergeable<Part: Serialize + DeserializeOwned>>(value: T) -> Result<(T, InitialValue), String> {
     let parts = value.parts();
     let description = InitialValue::new(&parts, |one, other| {
         let decode = |bytes| codec::decode::<Vec<T::Part>>(bytes).ok().map(|parts| T::from_parts(&parts));

@@ -8,7 +8,6 @@ use super::settings::{from_hex, to_hex};
 use crate::runtime::Encoding;
 use crate::runtime::codec::{self, Digest};
 use crate::runtime::env::{Tunable, fs};
-use crate::runtime::node::Error;
 use crate::runtime::store::disk::replace_file;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -35,14 +34,14 @@ pub(in crate::runtime) struct InitialValue {
 }
 
 impl InitialValue {
-    pub fn new<T: Serialize + DeserializeOwned>(value: &T, are_equal: Equality) -> Result<Self, Error> {
+    pub fn new<T: Serialize + DeserializeOwned>(value: &T, are_equal: Equality) -> Result<Self, String> {
         let encoded = Encoding::Cbor.encode(value).map_err(unstorable)?;
         let digest = Digest::of(value).map_err(unstorable)?;
         Ok(InitialValue { digests: [digest.content].into(), encoded: Some(encoded), are_equal })
     }
 
     /// Returns the value as a peer would decode it.
-    pub fn decoded<T: Serialize + DeserializeOwned>(&self) -> Result<T, Error> {
+    pub fn decoded<T: Serialize + DeserializeOwned>(&self) -> Result<T, String> {
         codec::decode(self.encoded.as_deref().unwrap_or_default()).map_err(unstorable)
     }
 
@@ -109,6 +108,6 @@ fn digests_in(description: &Value) -> BTreeSet<u64> {
     BTreeSet::deserialize(&description["digests"]).unwrap_or_default()
 }
 
-fn unstorable(error: codec::Error) -> Error {
-    Error::Encoding(format!("cannot store the initial value: {error}"))
+fn unstorable(error: codec::Error) -> String {
+    format!("cannot store the initial value: {error}")
 }

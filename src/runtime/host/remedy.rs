@@ -1,7 +1,5 @@
 //! How the operator brings back a node that has lost its data. Each handle has its own way.
 
-use crate::runtime::node::Error;
-
 /// What to do with a node whose directory is gone.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::runtime) struct Remedy(pub &'static str);
@@ -16,13 +14,5 @@ impl Remedy {
     /// Appends the advice to the evidence of a loss.
     pub fn after(self, evidence: &str) -> String {
         format!("{evidence}; start it on its current directory if that still exists, or else {}", self.0)
-    }
-
-    /// Appends the advice to an error that reports a loss.
-    pub fn add_to(self, error: Error) -> Error {
-        match error {
-            Error::LostState(evidence) => Error::LostState(self.after(&evidence)),
-            error => error,
-        }
     }
 }

@@ -14,10 +14,9 @@
 use super::Members;
 use super::initial_value::InitialValue;
 use super::record::Stage;
-use super::site::failed;
-use crate::runtime::node::{ConfigError, Error};
 use serde_json::{Map, Value};
 use std::fmt;
+use std::io;
 use std::sync::Arc;
 
 /// The field of the program with the value of each setting.
@@ -30,6 +29,12 @@ type Values = Map<String, Value>;
 
 /// Returns whether this node's keys accept an encoded signature.
 type Verifier = Arc<dyn Fn(&[u8]) -> bool + Send + Sync>;
+
+/// The reason why a node cannot start with its settings.
+pub(in crate::runtime) enum NotAdopted {
+    Differs(String),
+    Io(io::Error),
+}
 
 /// One setting of this start.
 #[derive(Clone)]
@@ -125,7 +130,11 @@ impl fmt::Debug for Setting {
 
 impl Members {
     /// Takes the settings of this start, unless the record binds the node to others. The caller saves the record.
-    pub(in crate::runtime) fn adopt_settings(&self, mut settings: Vec<Setting>, has_data: bool) -> Result<(), Error> {
+    pub(in crate::runtime) fn adopt_settings(
+        &self,
+        mut settings: Vec<Setting>,
+        has_data: bool,
+    ) -> Result<(), NotAdopted> {
         if settings.is_empty() {
             return Ok(());
         }
@@ -138,7 +147,7 @@ impl Members {
             let Some(before) = recorded.get(&setting.name) else { continue };
             let fits = match &mut setting.rule {
                 Rule::Rising(value) => before.as_u64().is_some_and(|before| before <= *value),
-                Rule::Initial(value) => value.succeed(before, &self.directory).map_err(failed)?,
+                Rule::Initial(value) => value.succeed(before, &self.directory).map_err(NotAdopted::Io)?,
                 _ => setting.fits_peer(before),
             };
             if !fits {
@@ -156,7 +165,7 @@ impl Members {
             match &mut setting.rule {
                 Rule::Initial(value) => {
                     if !is_recorded {
-                        value.store(&self.directory).map_err(failed)?;
+                        value.store(&self.directory).map_err(NotAdopted::Io)?;
                     }
                     value.forget_if_large();
                 }
@@ -175,7 +184,7 @@ impl Members {
         Ok(())
     }
 
-    fn refusal(&self, setting: &Setting, recorded: &Value, has_met_peers: bool) -> Error {
+    fn refusal(&self, setting: &Setting, recorded: &Value, has_met_peers: bool) -> NotAdopted {
         let difference = setting.describe_difference(recorded, &format_args!("in {}", self.directory.display()));
         let rule = if let Rule::Rising(_) = setting.rule { "it cannot be lowered" } else { "it cannot be changed" };
         let other_remedy = if has_met_peers {
@@ -183,9 +192,9 @@ impl Members {
         } else {
             "copy its data, which no peer has, and write it again from an empty directory"
         };
-        let reason =
-            format!("{difference}; {rule}, so start this node with the former one, and if need be {other_remedy}");
-        ConfigError::Invalid { file: None, line: None, key: None, reason }.into()
+        NotAdopted::Differs(format!(
+            "{difference}; {rule}, so start this node with the former one, and if need be {other_remedy}"
+        ))
     }
 
     /// Compares the settings of a peer that otherwise belongs to the cluster. Returns why it must be rejected, or else

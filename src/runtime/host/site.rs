@@ -6,6 +6,7 @@
 use super::decisions::may_create;
 use super::founding::Founding;
 use super::record::{Record, Stage};
+use super::settings::NotAdopted;
 use super::{Changes, Extension, Members, Setting, Succession, micros};
 use crate::runtime::Config;
 use crate::runtime::codec::Format;
@@ -334,6 +335,15 @@ pub async fn knowing_peer(config: &Config) -> Option<usize> {
     }
     drop(knowing);
     answers.recv().await
+}
+
+impl From<NotAdopted> for Error {
+    fn from(error: NotAdopted) -> Self {
+        match error {
+            NotAdopted::Differs(reason) => ConfigError::Invalid { file: None, line: None, key: None, reason }.into(),
+            NotAdopted::Io(error) => failed(error),
+        }
+    }
 }
 
 pub(super) fn failed(error: impl std::error::Error + Send + Sync + 'static) -> Error {

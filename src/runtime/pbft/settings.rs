@@ -23,7 +23,8 @@ pub(super) fn of_process<M: Machine<Part: DeserializeOwned>, K>(
         let initial = InitialValue::new(&initial.snapshot(), |one, other| {
             let decode = |bytes| codec::decode::<Vec<M::Part>>(bytes).ok();
             Some(decode(one) == decode(other))
-        })?;
+        });
+        let initial = initial.map_err(Error::Encoding)?;
         settings.push(Setting::initial_value(initial));
         // With a shorter one, saved votes would lie beyond the high watermark.
         settings.push(Setting::rising("checkpoint_interval", checkpoint_interval));

@@ -63,8 +63,7 @@ const SYSTEM: &[&str] = &[
     "std::process",
     "std::thread",
     "std::time::Instant",
-    "std::time::SystemTime",
-    "std::time::UNIX_EPOCH",
+    "std::time::SystemTime::now",
     "tokio::fs",
     "tokio::net",
     "tokio::process",
@@ -157,6 +156,7 @@ fn escapes(module: &Module) -> Vec<String> {
     for tokens in module.tokens.windows(4) {
         match [0, 1, 2, 3].map(|at| tokens[at].as_str()) {
             ["select", "!", _, first] if first != "biased" => escapes.push("has a `select!` that is not biased".into()),
+            ["UNIX_EPOCH", ".", "elapsed", _] => escapes.push("reads the date".into()),
             [".", method, "(", ")"] if PATH_METHODS.contains(&method) => escapes.push(format!("calls {method}")),
             _ => {}
         }

@@ -249,9 +249,9 @@ async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>
         Some(tcp) => tcp,
         None => host::Site::bind(&site.config).await?,
     };
-    site.check_first_start().await.map_err(|error| remedy.add_to(error))?;
+    site.check_first_start().await.map_err(|error| with_remedy(error, remedy))?;
     let open = move || {
-        let (mut store, members) = site.open::<S, F>(|_| true).map_err(|error| remedy.add_to(error))?;
+        let (mut store, members) = site.open::<S, F>(|_| true).map_err(|error| with_remedy(error, remedy))?;
         store.writes_deltas = TypeId::of::<F>() == TypeId::of::<Whole>();
         if let Some(types) = &site.types {
             let embeds_postcard = store.found.as_ref().map_or(Ok(false), check_embedded).map_err(Error::Encoding)?;
@@ -267,4 +267,11 @@ async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>
     };
     let (store, members) = host::blocking(open).await??;
     Ok((store, Arc::new(members), tcp))
+}
+
+fn with_remedy(error: Error, remedy: Remedy) -> Error {
+    match error {
+        Error::LostState(evidence) => Error::LostState(remedy.after(&evidence)),
+        error => error,
+    }
 }
