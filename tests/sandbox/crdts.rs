@@ -274,7 +274,6 @@ async fn a_backup_founds_a_cluster_that_rejects_the_former_one_and_needs_the_fil
     }
     assert_eq!(lost.backup(&backup).await.unwrap(), VectorClock::from(vec![4]));
     assert!(lost.backup(&backup).await.unwrap_err().to_string().contains("already exists"));
-    std::fs::copy(&backup, "/tmp/set.backup").unwrap();
     lost.edit(Edit::Add(4)).await.unwrap();
     sleep(SETTLE).await;
     lost.shutdown().await.unwrap();
@@ -303,7 +302,9 @@ async fn a_backup_founds_a_cluster_that_rejects_the_former_one_and_needs_the_fil
 }
 
 /// A set with the elements 1 and 3.
-const BACKUP: &[u8] = b"TODO";
+const BACKUP: &[u8] = b"Synod CRDT backup 1\n\xbe\xa0\x25\x88\x5f\x80\xbd\x0a\x9e\x1b\xbb\xa8\
+    \x81\x82\x82\x01\x81\x82\xa2fauthor\x00fnumber\x01\xf7\
+    \x82\x03\x81\x82\xa2fauthor\x00fnumber\x03\xf7";
 
 #[tokio::test(start_paused = true)]
 async fn a_stored_backup_is_restored_unless_it_is_damaged_or_of_another_type() {

@@ -4,7 +4,7 @@
 //! digest belongs to. Only digests for which those are equal are compared, so replicas compare once edits pause.
 
 use super::actor::{Request, Response};
-use super::status::{Contacts, UNREADABLE};
+use super::status::{CANNOT_READ, Contacts};
 use crate::crdt::{Mergeable, Versioned};
 use crate::merkle;
 use crate::runtime::Handle;
@@ -98,14 +98,9 @@ impl<T: Mergeable<Part: Serialize + DeserializeOwned>> Monitor<T> {
     }
 
     async fn report_unreadable_messages(&self) {
-        let mut reported = 0;
-        loop {
+        while !self.node.status().traffic.refused.contains_key(&Refusal::Malformed) {
             sleep(INTERVAL).await;
-            let failures = self.node.status().traffic.refused.get(&Refusal::Malformed).copied().unwrap_or(0);
-            if failures > reported {
-                reported = failures;
-                self.host.announce(UNREADABLE, self.contacts.latest());
-            }
         }
+        self.host.announce(CANNOT_READ, true);
     }
 }

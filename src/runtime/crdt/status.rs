@@ -10,9 +10,9 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// The field of an introduction with the version that its sender was fetching when it last failed to read a message.
-/// That failure closes the connection, so the introduction arrives where a keepalive might not.
-pub(super) const UNREADABLE: &str = "unreadable_version";
+/// The field of an introduction that says that its sender has failed to read a message. That failure closes the
+/// connection, so the introduction arrives where a keepalive might not.
+pub(super) const CANNOT_READ: &str = "cannot_read";
 
 /// The state of a [`Replica`](super::Replica), for monitoring.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -20,7 +20,8 @@ pub(super) const UNREADABLE: &str = "unreadable_version";
 pub struct Status {
     /// The number of edits that this replica has from each process.
     pub version: VectorClock,
-    /// Whether this replica lacks edits that its program cannot read. It gets them once it runs their author's release.
+    /// Whether this replica, since its start, has received edits that its program cannot read. It gets those and all
+    /// that follow once it runs their author's release.
     pub cannot_read: bool,
     /// The replicas that this one has ever met, unless their address is empty now.
     pub peers: BTreeMap<usize, PeerStatus>,
@@ -35,7 +36,7 @@ pub struct PeerStatus {
     pub last_contact: Option<Duration>,
     /// The number of edits that this replica has, and the peer did not have at that contact.
     pub lacks: Option<u64>,
-    /// Whether the peer lacks edits that its program cannot read.
+    /// Whether the peer, since its start, has received edits that its program cannot read.
     pub cannot_read: bool,
     /// Whether the peer had another value than this replica when both last had the same version. That is a bug in the
     /// CRDT or in its serialization. Both replicas keep serving.
@@ -70,30 +71,20 @@ impl Contacts {
         state_differs && !differed
     }
 
-    /// Returns the version with all edits that any peer has.
-    pub fn latest(&self) -> VectorClock {
-        let mut latest = VectorClock::default();
-        for contact in lock(&self.0).values() {
-            latest.merge(&contact.version);
-        }
-        latest
-    }
-
     pub fn status(&self, version: VectorClock, host: &Members) -> Status {
-        let is_stuck = |unreadable: Option<VectorClock>, at: &VectorClock| unreadable.is_some_and(|it| !it.at_most(at));
         let mut peers = BTreeMap::new();
         for id in host.known_peers() {
-            let unreadable = host.of_peer(id, UNREADABLE);
+            let cannot_read = host.of_peer(id, CANNOT_READ).unwrap_or(false);
             let contacts = lock(&self.0);
             let contact = contacts.get(&id);
             let peer = PeerStatus {
                 last_contact: contact.map(|contact| contact.time.elapsed()),
                 lacks: contact.map(|contact| version.events() - version.meet(&contact.version).events()),
-                cannot_read: contact.is_some_and(|contact| is_stuck(unreadable, &contact.version)),
+                cannot_read,
                 state_differs: contact.is_some_and(|contact| contact.state_differs),
             };
             peers.insert(id, peer);
         }
-        Status { cannot_read: is_stuck(host.announced(UNREADABLE), &version), version, peers }
+        Status { cannot_read: host.announced(CANNOT_READ).unwrap_or(false), version, peers }
     }
 }
