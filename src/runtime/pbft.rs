@@ -19,7 +19,7 @@ mod values;
 
 use super::host::Remedy;
 use super::node::Error;
-use super::{Config, Encoding, Handle, Node};
+use super::{Config, Encoding, Handle, Node, host};
 use crate::consensus::pbft::{Keys, Machine, Pbft};
 use crate::consensus::replicated_log::{Indication, Request};
 use crate::quorum::Quorums;
@@ -27,7 +27,7 @@ use crate::runtime::node::ConfigError;
 use serde::de::DeserializeOwned;
 use std::path::PathBuf;
 use std::sync::Arc;
-use values::{NamedDigests, Validated};
+use values::{NamedDigests, Start, Validated};
 
 const ALGORITHM: &str = "pbft with named digests";
 
@@ -39,12 +39,17 @@ const REMEDY: Remedy = Remedy("start it on an empty directory with pbft::open_re
 /// A new cluster starts once all replicas have connected. A process that is only a client may lose its directory.
 ///
 /// A command is applied as it is decoded. One that cannot be read back, or is nested too deeply, is refused as
-/// [`Unsupported`](crate::consensus::replicated_log::Refusal::Unsupported), and ignored if a peer sends it.
+/// [`Unsupported`](crate::consensus::replicated_log::Refusal::Unsupported), and ignored if a peer sends it. One above
+/// 32 MiB for each whole second of the view timeout is refused as
+/// [`TooLarge`](crate::consensus::replicated_log::Refusal::TooLarge). A reply ends once its outputs have 1 MiB, and the
+/// client then requests the rest.
 ///
 /// # Errors
 ///
 /// Returns [`Error::Config`] if the directory was started with other quorums, another initial state, another key of a
 /// replica or a longer checkpoint interval. A new process with other settings starts, and its peers reject it.
+/// It also returns that error if the state machine gives other results for the saved batches than it gave before; see
+/// [`open_with_other_results`].
 ///
 /// See also [`Builder::open`](super::node::Builder::open). A running replica stops with [`Error::LostState`] only once
 /// more than f replicas report the loss. After that error, use [`open_replacement`].
@@ -58,7 +63,7 @@ where
     K: Keys<Signature: DeserializeOwned>,
 {
     let is_client = config.id >= process.quorums().processes();
-    start(process, config, directory.into(), is_client).await
+    start(process, config, directory.into(), is_client, None).await
 }
 
 /// Starts a replica that has lost its data on an empty directory. It fetches the state once it has connected to all
@@ -79,7 +84,31 @@ where
     M: Machine<Command: DeserializeOwned, Output: DeserializeOwned, Part: DeserializeOwned>,
     K: Keys<Signature: DeserializeOwned>,
 {
-    start(process, config, directory.into(), true).await
+    start(process, config, directory.into(), true, None).await
+}
+
+/// Like [`open`], for a replica that has executed batches with another program than the other replicas, and must now
+/// run theirs. `sequence` is the number in the error of `open`.
+///
+/// The replica keeps its votes on the order of the commands, and executes those since its stable checkpoint again.
+/// Clients may have received results of the former program, which the state then contradicts. The permission covers
+/// only the difference that the error has reported, so it is harmless at later starts.
+///
+/// # Errors
+///
+/// See [`open`].
+pub async fn open_with_other_results<M, K>(
+    process: Pbft<M, K>,
+    config: Config,
+    directory: impl Into<PathBuf>,
+    sequence: u64,
+) -> Result<Handle<Request<M::Command>, Indication<M::Output>>, Error>
+where
+    M: Machine<Command: DeserializeOwned, Output: DeserializeOwned, Part: DeserializeOwned>,
+    K: Keys<Signature: DeserializeOwned>,
+{
+    let is_client = config.id >= process.quorums().processes();
+    start(process, config, directory.into(), is_client, Some(sequence)).await
 }
 
 async fn start<M, K>(
@@ -87,6 +116,7 @@ async fn start<M, K>(
     mut config: Config,
     directory: PathBuf,
     may_be_empty: bool,
+    accepted_change: Option<u64>,
 ) -> Result<Handle<Request<M::Command>, Indication<M::Output>>, Error>
 where
     M: Machine<Command: DeserializeOwned, Output: DeserializeOwned, Part: DeserializeOwned>,
@@ -110,13 +140,16 @@ where
         settings.extend(settings::of_keys(NamedDigests(keys.clone()), config.id, replicas));
         NamedDigests(keys)
     });
-    let actor = Validated(process.durable());
+    let id = config.id;
+    let actor = Validated::new(process);
+    let replayer = actor.process.clone();
+    let host_of_actor = actor.host.clone();
     let builder = Node::builder(actor).config(config).cluster_label(label).throttle_peers();
     let builder = if may_be_empty { builder.replaceable() } else { builder };
     let builder = if is_replica { builder.remedy(REMEDY) } else { builder };
     // Digests and signatures cover the encoding of these types, so like keys they must never change.
     let storage = builder.open_storage::<(M::Command, M::Output, M::Part), ()>(
-        directory,
+        directory.clone(),
         ALGORITHM,
         replicas,
         settings,
@@ -124,6 +157,18 @@ where
         |_| Ok(false),
     );
     let (store, members, tcp) = storage.await?;
+    let saved = store.found().cloned().filter(|_| is_replica);
+    let changed = host::blocking(move || replayer.last_changed_result(id.into(), &saved?)).await?;
+    if let Some(sequence) = changed.filter(|_| changed != accepted_change) {
+        let reason = format!(
+            "this program gives other results than those saved in {}, last at sequence number {sequence}; start the \
+             former program, or, if the other replicas have the results of this one, pass that number to \
+             pbft::open_with_other_results",
+            directory.display()
+        );
+        return Err(ConfigError::Invalid { file: None, line: None, key: None, reason }.into());
+    }
+    host_of_actor.get_or_init(|| Start { members: members.clone(), discards_results: changed.is_some() });
     members.tolerate_byzantine(faulty);
     // No peer may make this process write postcard, in which some commands cannot be sent.
     members.set_first_client(0);

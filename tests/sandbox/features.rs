@@ -187,8 +187,11 @@ async fn what_a_later_release_has_started_is_kept_and_stops_no_node() {
 
     let record = cluster.record(0);
     assert_eq!(record.started_features_missing_from(&Announcement::of_this_release()), ["later"]);
-    let features = ["confirmation", "context", "later", "latest", "reuse"];
-    let later = json!({"version": "9.0.0", "features": features, "a_later_field": 1});
+    let mut later = serde_json::to_value(Announcement::of_this_release()).unwrap();
+    let features = later["features"].as_array_mut().unwrap();
+    features.retain(|name| name != "progress");
+    features.extend([json!("later"), json!("latest")]);
+    later["a_later_field"] = json!(1);
     assert_eq!(record.started_features_missing_from(&serde_json::from_value(later).unwrap()), ["progress"]);
 }
 

@@ -22,8 +22,9 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
         let different = self.votes(own.phase, sequence).count() - certificate.len();
         assert!(
             different <= self.config.quorums.faulty(),
-            "the state at sequence number {sequence} differs from that of {different} other replicas: the initial \
-             state, commands and snapshots of the state machine must be deterministic"
+            "the state at sequence number {sequence} differs from that of {different} other replicas: all \
+             replicas must run the same program, so stop them and start them with one; its initial state, commands \
+             and snapshots must be deterministic"
         );
         if self.is_quorum(&certificate) {
             self.stabilize(certificate);
@@ -52,6 +53,7 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
         for (&(sequence, digest), content) in self.state.contents.iter().rev() {
             match &**content {
                 Content::Part(_) if !knows_parts || used.contains(&digest) => {}
+                Content::Outputs(_) if sequence == stable.sequence => unused.push((sequence, digest)),
                 _ if sequence < stable.sequence => unused.push((sequence, digest)),
                 Content::Checkpoint { parts, .. } => parts.iter().for_each(|part| _ = used.insert(*part)),
                 _ => {}

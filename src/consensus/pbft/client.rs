@@ -107,6 +107,9 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
         for (_, operation) in fitting(self.config.max_message_bytes, client.queue.iter().take(limit), size::of) {
             operations.push(operation.clone());
         }
+        if let Some(bytes) = self.config.max_reply_bytes.filter(|_| operations.len() > 1) {
+            operations.insert(0, Operation::LimitOutputs(bytes));
+        }
         let request = Signed::new(&self.config.keys, self.id, Request::new(client.timestamp, operations));
         client.request = Some(request.clone());
         if client.opens_epoch() {
@@ -173,7 +176,7 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
                 Some((number, Operation::Read(_))) => {
                     self.out.indicate(self.id, Indication::Answered { number, output })
                 }
-                None => {}
+                Some((_, Operation::LimitOutputs(_))) | None => {}
             }
         }
         self.continue_at(reply.timestamp + 1);

@@ -26,7 +26,7 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
     }
 
     pub fn is_valid_request(&self, request: &Signed<Request<M::Command>, K::Signature>) -> bool {
-        let operations = &request.value.operations;
+        let (_, operations) = request.value.limit_and_operations();
         // Without this: mutant request_limit_unchecked.
         operations.len() <= self.config.max_request_operations
             && self.fits(operations)
@@ -76,11 +76,15 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
         let sequence = self.state.executed + 1;
         let content = self.state.committed(sequence).and_then(|digest| self.state.content((sequence, digest)));
         let Some(Content::Batch(batch)) = content.cloned() else { return false };
+        let mut digests = Vec::new();
         for request in &batch {
             if !is_executed(&self.state.replies, request) {
-                self.execute(request.signer, &request.value);
+                let outputs = self.execute(&request.value);
+                digests.push(self.config.keys.digest(&outputs));
+                self.respond(request.signer, request.value.timestamp, outputs);
             }
         }
+        self.store(sequence, Content::Outputs(digests));
         self.note_executed(sequence);
         if sequence.is_multiple_of(self.config.checkpoint_interval) {
             self.take_checkpoint();
@@ -88,14 +92,29 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
         true
     }
 
-    fn execute(&mut self, client: Id, request: &Request<M::Command>) {
-        let (machine, replies) = (&mut self.state.machine, &mut self.state.replies);
+    fn execute(&mut self, request: &Request<M::Command>) -> Vec<M::Output> {
+        let (limit, operations) = request.limit_and_operations();
+        let mut outputs = Vec::new();
+        let mut bytes = 0;
+        for operation in operations {
+            let output = match operation {
+                Operation::Apply(command) => self.state.machine.apply(command),
+                Operation::Read(query) => self.state.machine.read(query),
+                Operation::LimitOutputs(_) => continue,
+            };
+            bytes += size::of(&output);
+            outputs.push(output);
+            if limit.is_some_and(|limit| bytes >= limit) {
+                break;
+            }
+        }
+        outputs
+    }
+
+    fn respond(&mut self, client: Id, timestamp: u64, outputs: Vec<M::Output>) {
+        let replies = &mut self.state.replies;
         let index = replies.iter().fold(1, |next, reply| (reply.index + reply.outputs.len() as u64).max(next));
-        let outputs = request.operations.iter().map(|operation| match operation {
-            Operation::Apply(command) => machine.apply(command),
-            Operation::Read(query) => machine.read(query),
-        });
-        let reply = Reply { client, timestamp: request.timestamp, index, outputs: outputs.collect() };
+        let reply = Reply { client, timestamp, index, outputs };
         match replies.binary_search_by_key(&client, |reply| reply.client) {
             Ok(place) => replies[place] = reply,
             Err(place) => replies.insert(place, reply),

@@ -98,6 +98,8 @@ pub enum Content<C, O, P, S> {
     },
     /// A part of a snapshot.
     Part(P),
+    /// The digest of the outputs of each request that a batch has executed. A replica only saves it, to compare a replay.
+    Outputs(Vec<Digest>),
 }
 
 /// The operations that a client submits together.
@@ -115,6 +117,14 @@ impl<C> Request<C> {
     pub fn new(timestamp: u64, operations: Vec<Operation<C>>) -> Self {
         Request { timestamp, operations: operations.into() }
     }
+
+    /// Returns the limit on the size of the outputs, if the request begins with one, and the other operations.
+    pub(super) fn limit_and_operations(&self) -> (Option<u64>, &[Operation<C>]) {
+        match &*self.operations {
+            [Operation::LimitOutputs(bytes), rest @ ..] => (Some(*bytes), rest),
+            all => (None, all),
+        }
+    }
 }
 
 /// An operation on the state machine.
@@ -125,6 +135,9 @@ pub enum Operation<C> {
     Apply(C),
     /// A query.
     Read(C),
+    /// At the start of a request, makes replicas stop executing it once its outputs have this many bytes. The client
+    /// puts the remaining operations into its next request. It has no output.
+    LimitOutputs(u64),
 }
 
 /// The result of a request.

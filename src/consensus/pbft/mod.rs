@@ -52,7 +52,9 @@
 //! - A quorum of signed commits proves a batch to any replica, even one in another view.
 //! - The paper leaves retransmission open. Here a replica that makes no progress reports its status, and the others
 //!   send what it lacks. It fetches batches and state by digest. Status and fetch messages are not signed.
-//! - A client's request carries up to 256 commands. Reads are ordered like commands.
+//! - A client's request carries up to 256 commands, and may limit the size of their outputs. Reads are ordered like
+//!   commands.
+//! - A replica saves a digest of each batch's outputs, so that a node can refuse a changed state machine.
 //! - A client has no clock. Each incarnation reserves a range of timestamps with an empty request instead.
 //! - A replica that is cut off, or is fetching the state, does not suspect the primary.
 //!
@@ -71,6 +73,7 @@ mod execution;
 mod fetch;
 pub mod message;
 mod process;
+mod replay;
 mod state;
 mod status;
 mod storage;
@@ -116,6 +119,7 @@ pub struct Pbft<M, K> {
     max_message_bytes: u64,
     max_request_operations: usize,
     max_pending_requests: usize,
+    max_reply_bytes: Option<u64>,
 }
 
 impl<M, K> Pbft<M, K> {
@@ -132,6 +136,7 @@ impl<M, K> Pbft<M, K> {
             max_message_bytes: 256 << 10,
             max_request_operations: 256,
             max_pending_requests: WINDOW,
+            max_reply_bytes: None,
         }
     }
 
@@ -175,9 +180,8 @@ impl<M, K> Pbft<M, K> {
         Pbft { max_message_bytes, ..self }
     }
 
-    /// Sets the maximum number of commands and reads in one request. A reply has an output for each, so lower it if
-    /// outputs are large. Replicas ignore longer requests, so it must be the same at all processes. The default is
-    /// 256.
+    /// Sets the maximum number of commands and reads in one request. Replicas ignore longer requests, so it must be
+    /// the same at all processes. The default is 256.
     ///
     /// # Panics
     ///
@@ -190,6 +194,13 @@ impl<M, K> Pbft<M, K> {
     /// Sets the number of pending commands and reads at which this process refuses more. The default is 4,096.
     pub fn max_pending_requests(self, max_pending_requests: usize) -> Self {
         Pbft { max_pending_requests, ..self }
+    }
+
+    /// Sets the size of the outputs at which replicas end a reply to this client. The client then requests the rest.
+    /// By default there is no limit, because a replica of release d3515266 or earlier cannot decode such a request.
+    /// `runtime::pbft::open` sets one as soon as all replicas can.
+    pub fn max_reply_bytes(self, bytes: u64) -> Self {
+        Pbft { max_reply_bytes: Some(bytes), ..self }
     }
 
     /// Returns a process that saves its promises, and so may restart. It exchanges the same messages.
@@ -212,6 +223,12 @@ impl<M, K> Pbft<M, K> {
         )
     }
 
+    /// Returns the view timeout, and the limit on replies.
+    #[doc(hidden)]
+    pub fn local_settings(&self) -> (Duration, Option<u64>) {
+        (self.timeout, self.max_reply_bytes)
+    }
+
     /// Returns the initial state and the checkpoint interval, on which the saved state depends.
     #[doc(hidden)]
     pub fn recorded_settings(&self) -> (&M, u64) {
@@ -231,6 +248,7 @@ impl<M, K> Pbft<M, K> {
             max_message_bytes: self.max_message_bytes,
             max_request_operations: self.max_request_operations,
             max_pending_requests: self.max_pending_requests,
+            max_reply_bytes: self.max_reply_bytes,
         }
     }
 

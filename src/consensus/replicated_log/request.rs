@@ -191,4 +191,6 @@ pub enum Refusal {
     /// The algorithm does not support the request: Multi-Paxos has no membership changes or leadership transfer, and
     /// PBFT has no sessions either.
     Unsupported,
+    /// A command of the request exceeds this size in bytes, as estimated by [`size::of`](crate::size::of).
+    TooLarge(u64),
 }

@@ -31,11 +31,22 @@ pub enum Feature {
     Confirmation,
     /// A replica that joins is assigned the ID of a removed one.
     Reuse,
+    /// A request to PBFT limits the size of its reply.
+    ReplyLimit,
+    /// A node of Dynamo lists its keys for a peer.
+    Listing,
 }
 
 impl Feature {
     /// The features of this release. A new variant must be added here, or it never starts.
-    const ALL: &[Feature] = &[Feature::Progress, Feature::Context, Feature::Confirmation, Feature::Reuse];
+    const ALL: &[Feature] = &[
+        Feature::Progress,
+        Feature::Context,
+        Feature::Confirmation,
+        Feature::Reuse,
+        Feature::ReplyLimit,
+        Feature::Listing,
+    ];
 
     /// Returns the name in announcements and in the member record. It must never change, or be used again.
     pub fn name(self) -> &'static str {
@@ -44,6 +55,8 @@ impl Feature {
             Feature::Context => "context",
             Feature::Confirmation => "confirmation",
             Feature::Reuse => "reuse",
+            Feature::ReplyLimit => "reply limit",
+            Feature::Listing => "listing",
         }
     }
 }

@@ -101,8 +101,8 @@ impl fmt::Display for Error {
             }
             Error::TooLarge { size, limit } => write!(
                 f,
-                "request of {size} bytes exceeds the limit of {limit} bytes and had no effect; split it, or raise \
-                 Builder::request_limit"
+                "request of {size} bytes exceeds the limit of {limit} bytes and had no effect; split it, or, on a \
+                 node that you build yourself, raise Builder::request_limit"
             ),
             Error::Record(error) => write!(f, "cannot start recording: {error}"),
             Error::Misuse(error) => write!(f, "the actor violated its contract: {error}"),

@@ -2,22 +2,37 @@
 
 use crate::bytes::Bytes;
 use crate::consensus::pbft::message::{Content, Message, Operation, Request, Signed};
-use crate::consensus::pbft::{DurablePbft, Keys, Machine, Timer};
+use crate::consensus::pbft::{DurablePbft, Keys, Machine, Pbft, Timer};
 use crate::consensus::replicated_log::{self as log, Indication, Refusal};
 use crate::event::{Emit, Event};
+use crate::quorum::Quorums;
 use crate::runtime::env::stack;
+use crate::runtime::host::{Feature, Members};
 use crate::runtime::{Encoding, codec};
 use crate::signature::{Digest, Digests, Signatures};
+use crate::size;
 use serde::{Serialize, de::DeserializeOwned};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::hash::Hash;
 use std::slice;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
+
+/// The size of the largest command, for each second of the view timeout. Replicas must relay, check and save it in that
+/// time, or they change the view instead.
+const COMMAND_BYTES_PER_SECOND: u64 = 32 << 20;
+
+const MAX_REPLY_BYTES: u64 = 1 << 20;
 
 /// Keys whose digests cover the names of fields and variants. Without them, two values of an untagged enum, or of a
 /// struct that skips fields, can have the same digest, and a primary could have replicas execute different batches.
 pub(super) struct NamedDigests<K>(pub Arc<K>);
+
+impl<K> Clone for NamedDigests<K> {
+    fn clone(&self) -> Self {
+        NamedDigests(self.0.clone())
+    }
+}
 
 impl<K: Digests> Digests for NamedDigests<K> {
     fn digest<T: Serialize + Hash>(&self, value: &T) -> Digest {
@@ -40,7 +55,53 @@ impl<K: Signatures<Digest>> Signatures<Digest> for NamedDigests<K> {
 
 /// A process that receives only commands that it can save and relay. A failed save would stop every replica. It submits
 /// the application's commands as its peers will decode them.
-pub(super) struct Validated<M, K>(pub DurablePbft<M, K>);
+pub(super) struct Validated<M, K> {
+    pub process: DurablePbft<M, K>,
+    /// The same process with a limit on its replies, for the time when all replicas can decode that.
+    limiting: DurablePbft<M, K>,
+    replicas: usize,
+    max_command_bytes: u64,
+    pub host: Arc<OnceLock<Start>>,
+}
+
+/// What is known once the directory is open.
+pub(super) struct Start {
+    pub members: Arc<Members>,
+    /// Whether the operator has accepted other results than the replica has saved.
+    pub discards_results: bool,
+}
+
+impl<M: Clone, K: Clone> Validated<M, K> {
+    pub fn new(process: Pbft<M, K>) -> Self {
+        let (view_timeout, max_reply_bytes) = process.local_settings();
+        Validated {
+            replicas: process.quorums().processes(),
+            limiting: process.clone().max_reply_bytes(max_reply_bytes.unwrap_or(MAX_REPLY_BYTES)).durable(),
+            process: process.durable(),
+            max_command_bytes: COMMAND_BYTES_PER_SECOND.saturating_mul(view_timeout.as_secs().max(1)),
+            host: Arc::default(),
+        }
+    }
+}
+
+impl<M: Machine<Command: DeserializeOwned>, K> Validated<M, K> {
+    fn current(&self) -> &DurablePbft<M, K> {
+        let replicas = self.replicas;
+        let is_decoded = |start: &Start| (0..replicas).all(|id| start.members.peer_has(id, Feature::ReplyLimit));
+        if self.host.get().is_some_and(is_decoded) { &self.limiting } else { &self.process }
+    }
+
+    /// Replaces each command with its decoded form, or returns why the request is refused.
+    fn admit(&self, commands: &mut [M::Command]) -> Result<(), Refusal> {
+        if commands.iter().any(|command| size::of(command) > self.max_command_bytes) {
+            return Err(Refusal::TooLarge(self.max_command_bytes));
+        }
+        commands.iter_mut().try_for_each(replace_with_decoded).map_err(|error| {
+            tracing::error!("cannot encode a command: {error}");
+            Refusal::Unsupported
+        })
+    }
+}
 
 impl<M: Machine<Command: DeserializeOwned>, K: Keys> Actor for Validated<M, K> {
     type Msg = <DurablePbft<M, K> as Actor>::Msg;
@@ -50,17 +111,19 @@ impl<M: Machine<Command: DeserializeOwned>, K: Keys> Actor for Validated<M, K> {
     type Random = ();
 
     fn on_start(&self, id: Id, storage: &Option<Self::Storage>, out: &mut Out<Self>) -> Self::State {
-        delegate(out, |effects| self.0.on_start(id, storage, effects))
+        let discards_results = self.host.get().is_some_and(|start| start.discards_results);
+        let storage =
+            storage.as_ref().map(|saved| if discards_results { saved.without_results() } else { saved.clone() });
+        delegate(out, |effects| self.process.on_start(id, &storage, effects))
     }
 
     fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, mut event: Self::Msg, out: &mut Out<Self>) {
         match &mut event {
             Event::Request(request) => {
-                if let Err(error) = commands_of(request).iter_mut().try_for_each(replace_with_decoded) {
-                    tracing::error!("cannot encode a command: {error}");
+                if let Err(reason) = self.admit(commands_of(request)) {
                     for offset in 0..commands_of(request).len() as u64 {
                         let number = request.number().wrapping_add(offset);
-                        out.indicate(id, Indication::Refused { number, reason: Refusal::Unsupported });
+                        out.indicate(id, Indication::Refused { number, reason });
                     }
                     return;
                 }
@@ -73,15 +136,15 @@ impl<M: Machine<Command: DeserializeOwned>, K: Keys> Actor for Validated<M, K> {
             }
             _ => {}
         }
-        delegate(out, |effects| self.0.on_msg(id, state, from, event, effects));
+        delegate(out, |effects| self.current().on_msg(id, state, from, event, effects));
     }
 
     fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &Timer, out: &mut Out<Self>) {
-        delegate(out, |effects| self.0.on_timeout(id, state, timer, effects));
+        delegate(out, |effects| self.process.on_timeout(id, state, timer, effects));
     }
 
     fn name(&self) -> String {
-        self.0.name()
+        self.process.name()
     }
 }
 
@@ -95,7 +158,10 @@ fn commands_of<C>(request: &mut log::Request<C>) -> &mut [C] {
 
 fn are_valid<C: Serialize + DeserializeOwned + Eq, S>(requests: &[Signed<Request<C>, S>]) -> bool {
     let mut operations = requests.iter().flat_map(|request| request.value.operations.iter());
-    operations.all(|(Operation::Apply(command) | Operation::Read(command))| check(command).is_ok())
+    operations.all(|operation| match operation {
+        Operation::Apply(command) | Operation::Read(command) => check(command).is_ok(),
+        Operation::LimitOutputs(_) => true,
+    })
 }
 
 /// Each command is checked alone, so that the verdict is the same in a request and in a batch.
@@ -131,10 +197,7 @@ fn delegate<M: Machine<Command: DeserializeOwned>, K: Keys, T>(
 mod tests {
     use super::*;
     use crate::by_hand::Cluster;
-    use crate::consensus::pbft::{
-        Pbft,
-        message::{Phase, Vote},
-    };
+    use crate::consensus::pbft::message::{Phase, Vote};
     use crate::consensus::replicated_log::StateMachine;
     use crate::quorum::Byzantine;
     use crate::signature::Ideal;
@@ -170,7 +233,7 @@ mod tests {
     }
 
     fn process(id: usize) -> Validated<Sink, NamedDigests<Ideal>> {
-        Validated(Pbft::new(Byzantine::new(4, 1).unwrap(), Sink, keys(id)).durable())
+        Validated::new(Pbft::new(Byzantine::new(4, 1).unwrap(), Sink, keys(id)))
     }
 
     /// Returns a command that a peer can decode, and that no replica could save.

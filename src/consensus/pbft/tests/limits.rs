@@ -69,3 +69,16 @@ fn replacing_the_keys_keeps_all_settings() {
     };
     assert_eq!(format!("{:?}", configured(0).map_keys(|_| Ideal(1.into()))), format!("{:?}", configured(1)));
 }
+
+#[test]
+fn a_reply_ends_at_the_limit_and_the_client_requests_the_rest() {
+    // An output counts as eight bytes.
+    let limited = |id| node(id).max_request_operations(5).max_reply_bytes(16);
+    let mut cluster = crate::by_hand::Cluster::new((0..4).map(limited).collect());
+    cluster.request(1, Request::ProposeAll { number: 1, commands: vec![1, 2, 3, 4, 5] });
+    cluster.settle();
+    let applied = (1..=5).map(|number| Indication::Applied { number, index: number, output: number as usize });
+    assert_eq!(cluster.indications(1), Vec::from_iter(applied));
+    let state = &cluster.processes[0].state;
+    assert_eq!((&state.machine.0[..], state.executed), (&[1, 2, 3, 4, 5][..], 3));
+}
