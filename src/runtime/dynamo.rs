@@ -15,12 +15,16 @@
 //!
 //! `examples/cart.rs` is a complete program, and `docs/systems/dynamo.md` is the guide.
 
+mod listing;
+
 use super::host::{Remedy, Setting};
 use super::node::{self, CallError, Peers};
 use super::{Config, Handle, Node};
 use crate::event::Data;
 use crate::replication::dynamo::{self, Context, Dynamo, Indication, Request, Status};
 use crate::runtime::env;
+use crate::stack::Either;
+use listing::WithListing;
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt;
 use std::path::PathBuf;
@@ -40,8 +44,26 @@ pub type Error = CallError<dynamo::Error>;
 /// If the future of a write is dropped, the write may still take effect.
 #[derive(Clone)]
 pub struct Client<K, V> {
-    node: Handle<Request<K, V>, Indication<V>>,
+    node: AnyNode<K, V>,
     numbers: Arc<AtomicU64>,
+}
+
+#[derive(Clone)]
+enum AnyNode<K, V> {
+    /// The application has started it.
+    Plain(Handle<Request<K, V>, Indication<V>>),
+    /// It can list keys, for which it needs the write quorum.
+    Opened(listing::Node<K, V>, usize),
+}
+
+/// Evaluates an expression for the handle of either node.
+macro_rules! on_node {
+    ($node:expr, $handle:ident => $expression:expr) => {
+        match $node {
+            AnyNode::Plain($handle) => $expression,
+            AnyNode::Opened($handle, _) => $expression,
+        }
+    };
 }
 
 impl<K, V> Client<K, V>
@@ -68,18 +90,20 @@ where
         let (processes, founders) = (dynamo.processes(), dynamo.founders().len());
         let are_first = dynamo.founders().map(usize::from).eq(0..founders) && founders <= config.addresses.len();
         let settings = settings(dynamo.shared_settings(), processes);
-        let builder = Node::builder(dynamo).config(config).reserve_ids(processes).remedy(REMEDY);
+        let (_, _, write_quorum) = dynamo.quorums();
+        let builder = Node::builder(WithListing(dynamo)).config(config).reserve_ids(processes).remedy(REMEDY);
         let founders = if are_first { founders } else { 0 };
         let storage = builder.open_storage::<K, V>(directory.into(), "dynamo", founders, settings, None, |_| Ok(false));
         let (store, members, tcp) = storage.await?;
-        builder.start_encoded(members, store, tcp).await.map(Self::new)
+        let node = builder.start_encoded(members, store, tcp).await?;
+        discard_indications(&node);
+        Ok(Client { node: AnyNode::Opened(node, write_quorum), numbers: Arc::default() })
     }
 
     /// Creates the client of a running node. The application must make no other calls to that node.
     pub fn new(node: Handle<Request<K, V>, Indication<V>>) -> Self {
-        let mut abandoned = node.indications();
-        env::spawn(async move { while abandoned.next().await.is_some() {} });
-        Client { node, numbers: Arc::default() }
+        discard_indications(&node);
+        Client { node: AnyNode::Plain(node), numbers: Arc::default() }
     }
 
     /// Reads a key from R replicas. Returns its concurrent values, and the context for replacing them.
@@ -117,6 +141,25 @@ where
         self.call(|number| Request::Delete { number, key, context }).await.map(drop)
     }
 
+    /// Returns the keys of the whole cluster in ascending order, while it serves. To export the data, [`get`](Self::get)
+    /// each of them.
+    ///
+    /// The list has every key that has had an acknowledged value since before the call. It may have keys that were
+    /// deleted, if a node has missed that. A node that has left must keep running until it has no keys, as always.
+    ///
+    /// # Errors
+    ///
+    /// Fails with `Unavailable` if W or more members are silent or run a release of Synod that lists no keys, with
+    /// `RingChanging` if joins and leaves go on for 20 s, and with [`node::Error::Config`] if [`new`](Self::new) has
+    /// created this client.
+    pub async fn keys(&self) -> Result<Vec<K>, Error> {
+        let AnyNode::Opened(node, write_quorum) = &self.node else {
+            let reason = "only the nodes that Client::open starts can list keys".into();
+            return Err(Error::Node(node::ConfigError::Invalid { file: None, line: None, key: None, reason }.into()));
+        };
+        listing::list(node, || async { Ok(self.status().await?.members) }, *write_quorum).await
+    }
+
     /// Adds a node to the ring. Every member must have its [address](Self::peers).
     ///
     /// # Errors
@@ -149,7 +192,7 @@ where
 
     /// Returns the list of nodes, to add one or to change an address.
     pub fn peers(&self) -> Peers {
-        self.node.peers()
+        on_node!(&self.node, node => node.peers())
     }
 
     /// Stops the node, and waits until its storage is closed.
@@ -158,17 +201,17 @@ where
     ///
     /// Returns the reason if the node had already stopped.
     pub async fn shutdown(&self) -> Result<(), node::Error> {
-        self.node.shutdown().await
+        on_node!(&self.node, node => node.shutdown().await)
     }
 
     /// Waits until the node stops, and returns the reason.
     pub async fn stopped(&self) -> node::Error {
-        self.node.stopped().await
+        on_node!(&self.node, node => node.stopped().await)
     }
 
     /// Returns a key or a value as peers will decode it. A node without a host may have neither a disk nor TCP.
     fn admit<T: Serialize + DeserializeOwned>(&self, value: T) -> Result<T, node::Error> {
-        match self.node.host() {
+        match on_node!(&self.node, node => node.host()) {
             Some(host) => host.encoding().admit(&value),
             None => Ok(value),
         }
@@ -176,11 +219,26 @@ where
 
     async fn call(&self, request: impl FnOnce(u64) -> Request<K, V>) -> Result<Indication<V>, Error> {
         let number = self.numbers.fetch_add(1, Relaxed);
-        match self.node.call_numbered(request(number), number, |response| Some(response.number())).await? {
+        let response = match &self.node {
+            AnyNode::Plain(node) => node.call_numbered(request(number), number, |it| Some(it.number())).await?,
+            AnyNode::Opened(node, _) => {
+                match node.call_numbered(Either::First(request(number)), number, listing::number_of).await? {
+                    Either::First(response) => response,
+                    Either::Second(_) => unreachable!("a page has the number of a listing"),
+                }
+            }
+        };
+        match response {
             Indication::Failed(_, error) => Err(Error::Failed(error)),
             response => Ok(response),
         }
     }
+}
+
+/// Drops the responses to calls that were abandoned.
+fn discard_indications<R, I: Send + 'static>(node: &Handle<R, I>) {
+    let mut abandoned = node.indications();
+    env::spawn(async move { while abandoned.next().await.is_some() {} });
 }
 
 fn settings(shared: Vec<(String, String)>, processes: usize) -> Vec<Setting> {
@@ -192,7 +250,7 @@ fn settings(shared: Vec<(String, String)>, processes: usize) -> Vec<Setting> {
 
 impl<K, V> fmt::Debug for Client<K, V> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Client").field("id", &self.node.status().id).finish_non_exhaustive()
+        f.debug_struct("Client").field("id", &on_node!(&self.node, node => node.status().id)).finish_non_exhaustive()
     }
 }
 

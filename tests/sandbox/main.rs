@@ -4,12 +4,14 @@
 mod chain;
 mod crdts;
 mod divergence;
+mod dynamo_keys;
 mod encodings;
 mod features;
 mod founding;
 mod handles;
 mod locks;
 mod orchestrator;
+mod pbft_programs;
 mod pbft_types;
 mod releases;
 mod restarts;

@@ -66,6 +66,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
             Message::Pulled(entries, spans) => self.on_pulled(from, entries, spans),
             Message::Release(membership, outlines) => self.on_release(from, &membership, &outlines),
             Message::Released(confirmed) => self.on_released(from, confirmed),
+            Message::Hosted(_) => {}
         }
     }
 

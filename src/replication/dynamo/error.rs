@@ -38,6 +38,8 @@ pub enum Error {
     },
     /// Removing the node would leave fewer members than N, which is this number.
     TooFewMembers(usize),
+    /// The keys were not listed, because the nodes do not agree on the ring.
+    RingChanging,
 }
 
 impl Display for Error {
@@ -68,6 +70,9 @@ impl Display for Error {
             }
             Error::TooFewMembers(replicas) => {
                 write!(f, "the ring must keep at least N ({replicas}) members; add a node first")
+            }
+            Error::RingChanging => {
+                write!(f, "the nodes do not agree on the ring; retry once joins and leaves have spread")
             }
         }
     }

@@ -1,6 +1,7 @@
 //! The messages between nodes, and the timers.
 
 use super::{Clock, Outline, Versions};
+use crate::bytes::Bytes;
 use crate::crdt::Dot;
 use crate::merkle::{Description, Span, Summary};
 use crate::time::vector::VectorClock;
@@ -56,6 +57,8 @@ pub enum Message<K, V> {
     Release(VectorClock, Vec<(K, Outline)>),
     /// The positive answer to the release with this digest.
     Released(u64),
+    /// A message of the program that runs the node, such as `runtime::dynamo::Client`. The algorithm ignores it.
+    Hosted(Bytes),
 }
 
 /// A timer of a node.

@@ -71,6 +71,23 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Store<V>> {
         context
     }
 
+    /// A value that was acknowledged before the listing, and that nobody has tried to replace since, keeps its key listed.
+    async fn list_keys(&self, node: &Client<usize, V>) -> Result<(), String> {
+        let is_kept = |write: &Write| write.is_acknowledged && !write.may_be_replaced;
+        let kept = || {
+            let writes = lock(&self.service.writes);
+            BTreeSet::from_iter(writes.iter().filter(|(_, write)| is_kept(write)).map(|(written, _)| written.clone()))
+        };
+        let before = kept();
+        let keys = node.keys().await.map_err(|error| error.to_string())?;
+        // A lost volume leaves fewer copies than the listing counts on.
+        let is_intact = self.those(|member| member.losses > 0 || !member.is_intact()).is_empty();
+        if let Some((key, _)) = before.intersection(&kept()).find(|(key, _)| is_intact && !keys.contains(key)) {
+            self.run.fail(format!("a key is not listed: {key}"));
+        }
+        Ok(())
+    }
+
     async fn put(&self, id: usize, node: &Client<usize, V>, key: usize, context: Context) -> Result<(), Error> {
         let value = (self.service.value)(self.run.next_number());
         lock(&self.service.writes).insert((key, value.clone()), Write::default());
@@ -152,6 +169,9 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Store<V> {
     async fn call(cluster: &Cluster<Self>) {
         let Some((id, node)) = cluster.pick() else { return };
         let run = &cluster.run;
+        if run.one_in(16) {
+            let _ = timeout(run.deadline(), cluster.list_keys(&node)).await;
+        }
         let key = run.world.below(KEYS);
         let Ok(read) = cluster.get(&node, key).await else { return };
         let context = if run.one_in(3) { Context::default() } else { cluster.supersede(key, read) };
@@ -185,6 +205,9 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Store<V> {
                     return Err(format!("the acknowledged value {value:?} of key {key} is lost"));
                 }
             }
+        }
+        for (_, node) in members {
+            cluster.list_keys(node).await?;
         }
         Ok(())
     }
