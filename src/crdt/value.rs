@@ -59,6 +59,13 @@ pub trait Crdt: Data {
         None
     }
 
+    /// Turns a draft, which [`prepare`](Self::prepare) has made from an earlier value, into an update of this value.
+    /// Only the handle of a text calls it.
+    #[doc(hidden)]
+    fn rebase(&self, _dot: Dot, draft: Self::Update) -> Self::Update {
+        draft
+    }
+
     /// Turns a value that edits have built into an initial value with the same content. A type that stores [`Dot`]s
     /// must give them the number 0, because new edits reuse the others. The default returns the value unchanged.
     fn into_initial(self) -> Self {
@@ -80,6 +87,12 @@ pub trait Mergeable: Crdt {
 
     /// Rebuilds a value from its parts.
     fn from_parts(parts: &[Self::Part]) -> Self;
+
+    /// Splits the state into parts in a smaller form, which [`from_parts`](Self::from_parts) also reads, but earlier
+    /// releases of Synod may not. The default returns the ordinary [`parts`](Self::parts).
+    fn compact_parts(&self) -> Vec<Self::Part> {
+        self.parts()
+    }
 }
 
 /// Groups items into parts of up to [`BYTES`] bytes, as estimated by [`size::of`]. A larger item gets its own part.

@@ -2,7 +2,7 @@
 
 use super::transmitted;
 use synod::crdt::text::{Position, Text, Update};
-use synod::crdt::{Splice, Versioned};
+use synod::crdt::{Mergeable, Splice, Versioned};
 use synod::patch::Patch;
 use synod::random::Random;
 use synod::runtime::transport::size_on_wire;
@@ -78,4 +78,43 @@ fn an_earlier_release_refuses_abbreviated_positions_and_reads_all_others() {
         ];
         assert_eq!(is_read, [depth < 32; 2], "depth {depth}");
     }
+}
+
+/// Returns a text of `letters` typed letters. The cursor jumps after `burst` of them, each time after a backspace.
+fn typed(letters: usize, burst: usize) -> Versioned<Text> {
+    let mut copy = Versioned::new(Text::default());
+    let mut random = Random::new(1);
+    for start in (0..letters).step_by(burst) {
+        let cursor = random.below(start + 1);
+        for index in cursor..=cursor + burst {
+            copy.edit(0.into(), Splice::insert(index, "x")).unwrap();
+        }
+        copy.edit(0.into(), Splice::delete(cursor + burst, 1)).unwrap();
+    }
+    copy
+}
+
+#[test]
+fn typed_text_is_saved_in_little_more_than_its_letters() {
+    for (burst, most_bytes) in [(10_000, 10_200), (20, 25_000)] {
+        let copy = typed(10_000, burst);
+        let bytes = postcard::to_stdvec(&copy).unwrap();
+        assert!(bytes.len() < most_bytes, "{} bytes for bursts of {burst}", bytes.len());
+        assert!(postcard::from_bytes::<Versioned<Text>>(&bytes).unwrap() == copy);
+    }
+}
+
+/// Earlier releases read a run of this form, and order all positions as this release does.
+#[test]
+fn an_earlier_release_reads_typed_updates_and_ordinary_parts_but_refuses_a_pack() {
+    type Run = (Position, String);
+    fn is_read<T: serde::de::DeserializeOwned>(value: &impl serde::Serialize) -> bool {
+        postcard::from_bytes::<T>(&postcard::to_stdvec(value).unwrap()).is_ok()
+    }
+    let mut copy = typed(10, 10);
+    let (update, _) = copy.edit(0.into(), Splice::insert(10, "y")).unwrap();
+    assert!(is_read::<(Vec<Run>, Option<Run>)>(&update) && is_read::<Vec<Vec<Run>>>(&copy.value.parts()));
+    assert!(!is_read::<Vec<Run>>(&copy.value) && !is_read::<Vec<Vec<Run>>>(&copy.value.compact_parts()));
+    // In a self-describing format, they accept any text that begins with the byte 0xff.
+    assert_eq!(serde_json::to_value(&copy.value).unwrap()[0]["text"][0], 0xfe);
 }

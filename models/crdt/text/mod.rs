@@ -1,6 +1,7 @@
 //! The systems of [`synod::crdt::text`].
 
 mod protocol;
+mod textbook;
 
 use super::replicas::{eventually_identical, identical, log_based, state_based};
 use super::runs;
@@ -9,12 +10,14 @@ use super::spec::{LOSSLESS, held};
 use super::{Copies, Edits, list};
 use synod::crdt::state_based::StateBased;
 use synod::crdt::text::{Run, Text};
-use synod::crdt::{Crdt, Dot, Mergeable, Splice};
+use synod::crdt::{Crdt, Dot, Mergeable, Splice, Versioned};
 use synod::event::Module;
+use synod::stateright::actor::Id;
 use synod::system::System;
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 use synod_testkit::live::over_fair_links;
+use textbook::Textbook;
 
 /// Returns the registry entry for the text (sequence) CRDT.
 pub fn algorithm() -> Algorithm {
@@ -41,8 +44,12 @@ systems! {
     log_based_recovers: verified(
         60_387, briefly(log_based(list(logged(Text::from("B")), "B", typing(2, &["a-", "x"])), letters)),
     );
-    /// one process types "ab" character by character, and the other types "x" at the same position: expects "axb"
+    /// with the textbook's positions, one process types "ab" letter by letter, and the other "x" there: expects "axb"
     interleaving_anomaly: violated(35, "no interleaving", 4, interleaved());
+    /// two processes type two letters each into "BC", and one may replace "B": each word stays together
+    words_stay_together: verified(0, lossy(typing_words_in(Text::from("BC"))));
+    /// as `words_stay_together`, with abbreviated positions
+    words_stay_together_below_anchor: verified(0, lossy(typing_words_in(nested(34))));
     /// edits insert, replace and delete two characters at once, also within each other
     range_edits: verified(469, editing("BCD", splicing()));
     /// the edits of `range_edits`, by two processes that exchange full states
@@ -125,9 +132,37 @@ fn edited(splices: impl Iterator<Item = Splice>) -> Text {
 
 fn interleaved() -> System<impl Module, Copies> {
     let typed = |index, letter| vec![Splice::insert(index, letter)];
-    editing("", vec![vec![typed(0, 'a'), typed(1, 'b')], vec![typed(0, 'x')]])
+    list(causal(2, Textbook::default()), "", vec![vec![typed(0, 'a'), typed(1, 'b')], vec![typed(0, 'x')]])
         .always("no interleaving")
         .history(|copies| copies.texts().all(|text| text != "axb"))
+}
+
+/// An index may move when a peer's edit arrives, so the property concerns words whose authors had heard nothing.
+fn typing_words_in(first: Text) -> System<StateBased<Text>, Copies> {
+    let replacement = Splice { index: 0, delete: 1, insert: "a".to_string() };
+    let one = vec![vec![Splice::insert(0, 'a'), replacement], vec![Splice::insert(1, 'b')]];
+    let other = vec![vec![Splice::insert(0, 'x')], vec![Splice::insert(1, 'y')]];
+    merging(first, vec![one, other])
+        .always("no interleaving")
+        .processes(|all| merged_words(all.states()).is_none_or(|text| text.contains("ab") && text.contains("xy")))
+        .sometimes("both words are typed concurrently")
+        .processes(|all| merged_words(all.states()).is_some())
+        .assert_steps(|step| {
+            let text = &step.after().value;
+            assert!(Text::from_parts(&text.compact_parts()) == *text, "packed runs must be restored");
+        })
+}
+
+/// Returns the merged text, if each process has made its two edits and has none of the other's.
+fn merged_words<'a>(copies: impl Iterator<Item = (Id, &'a Versioned<Text>)>) -> Option<String> {
+    let mut merged: Option<Versioned<Text>> = None;
+    for (id, copy) in copies {
+        if copy.version.get(id) != 2 || copy.version.events() != 2 {
+            return None;
+        }
+        merged.get_or_insert_with(|| copy.clone()).merge(copy);
+    }
+    merged.map(|merged| merged.value.to_string())
 }
 
 /// Two processes insert at the same place, and one deletes a character there.

@@ -106,6 +106,22 @@ impl Anchors {
         unmarked(left).cmp(unmarked(right)).then(level(one).cmp(&level(other)))
     }
 
+    /// Returns the position that continues the author's own run at `left`, unless `right` is in the way.
+    ///
+    /// It has the stem and the digit of `left`. Steps with one digit are ordered by their author first, so no step of
+    /// another author falls between the two.
+    pub(super) fn continuing(&self, left: &Position, right: Option<&Position>, dot: Dot) -> Option<Position> {
+        // The initial text has the number 0, and no author.
+        let is_own = left.last.dot.author == dot.author && (1..dot.number).contains(&left.last.dot.number);
+        let new = Position { stem: left.stem.clone(), last: Step { dot, ..edit(left.last) } };
+        // The new edit is not recorded yet, so `compare` would not find its ancestors.
+        let is_in_the_way = |right| {
+            let beside = self.ancestor(right, level(left).max(1));
+            (level(left) <= 1 || frame(beside) == frame(left)) && local(beside) < local(&new)
+        };
+        (is_own && !right.is_some_and(is_in_the_way)).then_some(new)
+    }
+
     /// Returns a position between two neighbours, abbreviated if its path is long.
     pub(super) fn between(&self, left: Option<&Position>, right: Option<&Position>, dot: Dot) -> Position {
         let choose = |left: Option<&Position>, right: Option<&Position>| {

@@ -1,9 +1,11 @@
 //! The encoding of a run.
 //!
 //! Earlier releases would put an abbreviated position in the wrong place. So the text of such a run is written as bytes
-//! that are not UTF-8, and those releases refuse it. All other runs have the encoding that serde derives.
+//! that are not UTF-8, and those releases refuse it. The text of a [pack](super::packed) begins with another such byte,
+//! which the releases that know only the first refuse too. All other runs have the encoding that serde derives.
 
 use super::anchors::level;
+use super::packed::{is_pack, unpack};
 use super::{Position, Run};
 use crate::bytes::Bytes;
 use serde::de::value::MapAccessDeserializer;
@@ -12,16 +14,18 @@ use serde::ser::SerializeStruct;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 
-/// A byte that no UTF-8 contains.
-const GUARD: u8 = 0xff;
+/// Returns the byte before the text of a run, if it needs one. No UTF-8 contains these bytes.
+fn guard(first: &Position) -> Option<u8> {
+    if is_pack(first) { Some(0xfe) } else { (level(first) > 0).then_some(0xff) }
+}
 
 impl Serialize for Run {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut run = serializer.serialize_struct("Run", 2)?;
         run.serialize_field("first", &self.first)?;
-        match level(&self.first) {
-            0 => run.serialize_field("text", &self.text)?,
-            _ => run.serialize_field("text", &Bytes::from([&[GUARD], self.text.as_bytes()].concat()))?,
+        match guard(&self.first) {
+            None => run.serialize_field("text", &self.text)?,
+            Some(guard) => run.serialize_field("text", &Bytes::from([&[guard], self.text.as_bytes()].concat()))?,
         }
         run.end()
     }
@@ -41,14 +45,18 @@ enum Characters {
 }
 
 impl Characters {
-    fn into_string<E: Error>(self) -> Result<String, E> {
-        match self {
-            Characters::Plain(text) => Ok(text),
+    fn into_run<E: Error>(self, first: Position) -> Result<Run, E> {
+        let text = match self {
+            Characters::Plain(text) => text,
             Characters::Guarded(bytes) => {
-                let text = bytes.strip_prefix(&[GUARD]).and_then(|text| str::from_utf8(text).ok());
-                text.map(String::from).ok_or_else(|| E::custom("the text of a run is not UTF-8"))
+                let text = guard(&first).and_then(|guard| str::from_utf8(bytes.strip_prefix(&[guard])?).ok());
+                text.map(String::from).ok_or_else(|| E::custom("the text of a run is not UTF-8"))?
             }
+        };
+        if is_pack(&first) && unpack(&text).is_none() {
+            return Err(E::custom("the packed runs of a text are malformed"));
         }
+        Ok(Run { first, text })
     }
 }
 
@@ -63,11 +71,11 @@ impl<'d> Visitor<'d> for RunVisitor {
 
     fn visit_seq<A: SeqAccess<'d>>(self, mut fields: A) -> Result<Run, A::Error> {
         let first = fields.next_element()?.ok_or_else(|| Error::missing_field("first"))?;
-        let text = match level(&first) {
-            0 => fields.next_element()?.map(Characters::Plain),
-            _ => fields.next_element()?.map(Characters::Guarded),
+        let text = match guard(&first) {
+            None => fields.next_element()?.map(Characters::Plain),
+            Some(_) => fields.next_element()?.map(Characters::Guarded),
         };
-        Ok(Run { first, text: text.ok_or_else(|| Error::missing_field("text"))?.into_string()? })
+        text.ok_or_else(|| Error::missing_field("text"))?.into_run(first)
     }
 
     fn visit_map<A: MapAccess<'d>>(self, fields: A) -> Result<Run, A::Error> {
@@ -77,6 +85,6 @@ impl<'d> Visitor<'d> for RunVisitor {
             text: Characters,
         }
         let Named { first, text } = Named::deserialize(MapAccessDeserializer::new(fields))?;
-        Ok(Run { first, text: text.into_string()? })
+        text.into_run(first)
     }
 }

@@ -17,26 +17,29 @@
 //! ```
 //!
 //! **Guarantees** convergence, that no character is lost or reappears, and agreement on their order. The characters of
-//! one edit stay together. Words that are typed letter by letter at the same place may be interleaved: "ab" and "x"
-//! give "axb".
+//! one edit stay together, and so does a word that one author types forward, letter by letter: a concurrent edit that
+//! has seen none of it goes before or after it. Words that are typed backward at the same place may be interleaved.
 //!
 //! **Model**: a broadcast in causal order, or [whole states](super::state_based). An index refers to the replica's text
 //! at the moment it handles the edit. An editor should therefore keep a [`Versioned`] text in its own thread, and pass
-//! the updates to the broadcast.
+//! the updates to the broadcast. A program on the CRDT handle passes the text that it has read to `Replica::splice`.
 //!
 //! **Faults**: crash, restart; others as the module below, except Byzantine.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 151 to 153.
 //!
-//! **Cost**: 56 bytes for each character. A position grows by a step where an edit goes into the middle of another, and
-//! when a gap has been halved 24 times. From 32 steps on, it is written relative to an earlier edit, and a tombstone of
-//! its edit is kept; other deleted characters cost nothing. So the size of a text is linear in the number of edits,
-//! wherever they are made; an update does not grow with the history; and an edit takes polylogarithmic time.
+//! **Cost**: 56 bytes of memory for each character. An author who types on after their own character continues its run,
+//! and a run of typed letters is serialized as one position and its text. A position grows by a step where an edit goes
+//! into the middle of a run, and when a gap has been halved 24 times. From 32 steps on, it is written relative to an
+//! earlier edit, and a tombstone of its edit is kept; other deleted characters cost nothing. So the size of a text is
+//! linear in the number of edits, wherever they are made; an update does not grow with the history; and an edit takes
+//! polylogarithmic time.
 //! `docs/assurance/performance.md` compares it with other libraries.
 //!
 //! **Deviations.** The source's positions are a fraction and a process. Such a position can be reused after a deletion,
 //! and no position lies between two equal fractions. Here positions are paths, and each step carries the ID of its
-//! edit.
+//! edit. The source also takes a new fraction for each letter, so that "ab" and a concurrent "x" give "axb". Here the
+//! letters of a run share their fraction.
 //!
 //! **Bad input**: an out-of-bounds edit is rejected.
 //!
@@ -48,6 +51,7 @@
 
 mod anchors;
 mod encoding;
+mod packed;
 mod position;
 #[cfg(test)]
 mod tests;
@@ -58,11 +62,12 @@ use crate::crdt::{Crdt, Dot, Mergeable, Refusal, Sequence, Splice, Versioned, in
 use crate::patch::Patch;
 use crate::time::vector::VectorClock;
 use anchors::Anchors;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 use std::collections::BTreeSet;
 use std::fmt;
+use std::ops::Range;
 
-/// The largest distance between the digits of characters that are typed one after the other.
+/// The largest distance between the digits of neighboring runs.
 const STRIDE: u64 = 1 << 24;
 /// The bytes after which a run of a snapshot ends, so that a part fits into a message.
 const RUN: usize = 1024;
@@ -70,14 +75,17 @@ const RUN: usize = 1024;
 type Character = (Position, char);
 
 /// A replicated plain text. Clones share their characters.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
-#[serde(from = "Vec<Run>", into = "Vec<Run>")]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Deserialize)]
+#[serde(from = "Vec<Run>")]
 pub struct Text {
     characters: Sequence<Character>,
     anchors: Anchors,
 }
 
 /// Consecutive characters inserted by one edit. In the state of a text, an empty run is the tombstone of an edit.
+///
+/// A [compact part](Mergeable::compact_parts) may pack many runs into one, whose position is the smallest step alone.
+/// [`Text::from_parts`] unpacks it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Run {
     /// The position of the first character.
@@ -132,6 +140,15 @@ impl Text {
         self.characters.partition_point(|(other, _)| self.anchors.compare(other, position).is_lt())
     }
 
+    /// Returns a new run that takes the place of the characters in `range`.
+    ///
+    /// Unless it continues a run, it goes before those characters, and so before whatever a peer types after them.
+    fn run_at(&self, range: Range<usize>, dot: Dot, text: String) -> Run {
+        let left = range.start.checked_sub(1).and_then(|index| self.position(index));
+        let continued = left.and_then(|left| self.anchors.continuing(left, self.position(range.end), dot));
+        Run { first: continued.unwrap_or_else(|| self.anchors.between(left, self.position(range.start), dot)), text }
+    }
+
     /// Deletes the remaining characters of a run, which concurrent insertions may have split.
     fn delete(&mut self, run: &Run, changes: &mut Vec<Splice>) {
         let mut gone = run.characters().peekable();
@@ -179,15 +196,27 @@ impl Crdt for Text {
 
     fn prepare(&self, dot: Dot, splice: Splice) -> Result<Update, Refusal> {
         let range = splice.within(self.len())?;
-        let inserted = (!splice.insert.is_empty()).then(|| {
-            let left = range.start.checked_sub(1).and_then(|index| self.position(index));
-            Run { first: self.anchors.between(left, self.position(range.end), dot), text: splice.insert }
-        });
+        let inserted = (!splice.insert.is_empty()).then(|| self.run_at(range.clone(), dot, splice.insert));
         Ok(Update { deleted: runs(self.characters.iter_from(range.start).take(range.len())), inserted })
     }
 
     fn apply(&mut self, _dot: Dot, Update { deleted, inserted }: Update) -> Vec<Splice> {
         self.replace(&deleted, inserted)
+    }
+
+    /// Deletes what remains of the draft's characters, and inserts its text where they stood.
+    fn rebase(&self, dot: Dot, draft: Update) -> Update {
+        // To delete a character that has not arrived here would break causal order.
+        let is_here = |wanted: &Character| self.characters.iter_from(self.index_of(&wanted.0)).next() == Some(wanted);
+        let remaining = Vec::from_iter(draft.deleted.iter().flat_map(Run::characters).filter(is_here));
+        let inserted = draft.inserted.map(|run| {
+            let place = &draft.deleted.first().unwrap_or(&run).first;
+            let mut anchors = self.anchors.clone();
+            anchors.extend([place].into_iter());
+            let index = self.characters.partition_point(|(other, _)| anchors.compare(other, place).is_lt());
+            self.run_at(index..index, dot, run.text)
+        });
+        Update { deleted: runs(remaining.iter()), inserted }
     }
 
     fn into_initial(self) -> Self {
@@ -222,9 +251,35 @@ impl Mergeable for Text {
     }
 
     fn from_parts(parts: &[Vec<Run>]) -> Self {
+        let mut runs = Vec::new();
+        for run in parts.iter().flatten() {
+            match packed::is_pack(&run.first) {
+                true => runs.extend(packed::unpack(&run.text).expect("a malformed pack is refused when it is decoded")),
+                false => runs.push(run.clone()),
+            }
+        }
         let mut anchors = Anchors::default();
-        anchors.extend(parts.iter().flatten().map(|run| &run.first));
-        Text { characters: parts.iter().flatten().flat_map(Run::characters).collect(), anchors }
+        anchors.extend(runs.iter().map(|run| &run.first));
+        Text { characters: runs.iter().flat_map(Run::characters).collect(), anchors }
+    }
+
+    /// Packs the runs of each part, if the text has typed letters.
+    fn compact_parts(&self) -> Vec<Vec<Run>> {
+        let mut runs = Vec::from(self.clone());
+        if !packed::has_typing(&runs) {
+            return in_bounded_parts(runs.into_iter());
+        }
+        // Tombstones come last, in any order. Sorted, they share more of their paths.
+        let living = runs.partition_point(|run| !run.text.is_empty());
+        runs[living..].sort();
+        in_bounded_parts(runs.into_iter()).iter().map(|part| vec![packed::pack(part)]).collect()
+    }
+}
+
+/// A text is a sequence of runs. Without typed letters it has no packs, so that earlier releases can read it.
+impl Serialize for Text {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.compact_parts().concat().serialize(serializer)
     }
 }
 

@@ -170,9 +170,10 @@ fn nested(depth: usize) -> Versioned<Text> {
     copy
 }
 
-/// Inserts a character, and returns the level of its position.
+/// Inserts a character, and returns the level of its position. Authors take turns, so that none continues a run.
 fn level_at(copy: &mut Versioned<Text>, index: usize) -> u64 {
-    level(&copy.edit(0.into(), Splice::insert(index, "x")).unwrap().0.inserted.unwrap().first)
+    let author = 1 + index % 2;
+    level(&copy.edit(author.into(), Splice::insert(index, "x")).unwrap().0.inserted.unwrap().first)
 }
 
 #[test]
@@ -200,4 +201,164 @@ fn an_initial_text_keeps_its_positions_unless_edits_have_inserted_some() {
     let mut built = Versioned::new(built.value);
     built.edit(0.into(), Splice::insert(0, "c")).unwrap();
     assert_eq!(built.value.into_initial(), Text::from("cb"));
+}
+
+/// Types a word letter by letter.
+fn type_in(copy: &mut Versioned<Text>, author: usize, index: usize, word: &str) {
+    for (offset, letter) in word.chars().enumerate() {
+        copy.edit(author.into(), Splice::insert(index + offset, letter)).unwrap();
+    }
+}
+
+/// Returns "Tea. Ok" as a first content, pasted, typed by each author, and typed below an anchor.
+fn teas() -> Vec<(Versioned<Text>, usize)> {
+    let mut teas = vec![(Versioned::new(Text::from("Tea. Ok")), 0)];
+    for author in 0..3 {
+        for depth in [0, DEPTH, DEPTH + 3] {
+            let mut pasted = nested(depth);
+            let mut typed = pasted.clone();
+            pasted.edit(author.into(), Splice::insert(depth, "Tea. Ok")).unwrap();
+            type_in(&mut typed, author, depth, "Tea. Ok");
+            teas.extend([(pasted, depth), (typed, depth)]);
+        }
+    }
+    teas
+}
+
+#[test]
+fn words_that_are_typed_concurrently_stay_whole() {
+    for (tea, start) in teas() {
+        for (index, other_index) in (start..start + 7).flat_map(|index| [(index, index), (index, index + 1)]) {
+            for deleted in 0..2 {
+                let mut here = tea.clone();
+                let mut there = tea.clone();
+                here.edit(0.into(), Splice::delete(index, deleted)).unwrap();
+                type_in(&mut here, 0, index, "123");
+                type_in(&mut there, 1, other_index, "45x");
+                there.edit(1.into(), Splice::delete(other_index + 2, 1)).unwrap();
+                type_in(&mut there, 1, other_index + 2, "67");
+                here.merge(&there);
+                let text = here.value.to_string();
+                assert!(text.contains("123") && text.contains("4567"), "{text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_replacement_precedes_what_a_peer_types_after_the_replaced_characters() {
+    for (tea, start) in teas() {
+        for (author, peer) in [(0, 1), (1, 0)] {
+            let mut here = tea.clone();
+            let mut there = tea.clone();
+            here.edit(author.into(), Splice { index: start + 5, delete: 2, insert: "No".into() }).unwrap();
+            type_in(&mut there, peer, start + 7, "!?");
+            here.merge(&there);
+            assert!(here.value.to_string().contains("Tea. No!?"), "{}", here.value);
+        }
+    }
+}
+
+#[test]
+fn a_letter_continues_only_a_run_of_its_own_author() {
+    let mut copy = Versioned::new(Text::from("a"));
+    for (index, author) in [(1, 0), (2, 0), (3, 1), (4, 1)] {
+        type_in(&mut copy, author, index, "x");
+    }
+    let digits = copy.value.characters.iter_from(0).map(|(position, _)| position.last.digit / STRIDE);
+    assert_eq!(Vec::from_iter(digits), [1, 2, 2, 3, 3]);
+}
+
+/// Two authors type, correct and paste at a cursor that sometimes jumps.
+fn typed_at_random(depth: usize) -> Text {
+    let mut copy = nested(depth);
+    let mut random = Random::new(depth as u64);
+    let mut cursor = depth;
+    for round in 0..200 {
+        let word = ["a", "né", "word ", "𝄞"][random.below(4)];
+        match random.below(6) {
+            0 => drop(copy.edit(0.into(), Splice::insert(cursor, word)).unwrap()),
+            _ => type_in(&mut copy, round / 20 % 2, cursor, word),
+        }
+        cursor += word.chars().count();
+        match random.below(6) {
+            0 => cursor -= random.below(cursor.min(9)),
+            1 => {
+                cursor -= 1;
+                copy.edit(0.into(), Splice::delete(cursor, 1)).unwrap();
+            }
+            _ => {}
+        }
+    }
+    copy.value
+}
+
+#[test]
+fn packed_runs_are_restored_with_their_positions_and_tombstones() {
+    for depth in [0, DEPTH - 2, DEPTH + 3] {
+        let text = typed_at_random(depth);
+        let parts = text.compact_parts();
+        assert!(parts.concat().iter().all(|run| packed::is_pack(&run.first)));
+        assert!(Text::from_parts(&parts) == text);
+        assert!(serde_json::from_str::<Text>(&serde_json::to_string(&text).unwrap()).unwrap() == text);
+    }
+}
+
+#[test]
+fn the_largest_numbers_survive_packing() {
+    let run = |number: u64| {
+        let step = Step { digit: number, dot: Dot { author: 7.into(), number }, offset: number };
+        Run { first: Position { stem: [step].into(), last: step }, text: "ü".repeat(32) }
+    };
+    let runs = [u64::MAX, 1, 1 << 63, 0, 63, 64].map(run);
+    assert_eq!(packed::unpack(&packed::pack(&runs).text).unwrap(), runs);
+}
+
+#[test]
+fn a_malformed_pack_is_refused_when_it_is_decoded() {
+    let mut copy = Versioned::new(Text::default());
+    type_in(&mut copy, 0, 0, "né");
+    let Run { first, text } = copy.value.compact_parts().concat().remove(0);
+    let truncated = (1..text.len()).filter_map(|end| text.get(..end));
+    // An unknown form, too many shared steps, a number that is too large, and one that is not ASCII.
+    for malformed in truncated.chain(["\x03", "\0\x01", "\0\x7f\x7f\x7f\x7f\x7f\x7f\x7f\x7f\x7f\x7f\x3f", "é"]) {
+        let json = serde_json::to_string(&[Run { first: first.clone(), text: malformed.into() }]).unwrap();
+        let error = serde_json::from_str::<Text>(&json).unwrap_err();
+        assert!(error.to_string().contains("malformed"), "{malformed:?}: {error}");
+    }
+}
+
+/// Applies a splice that was computed from `read`, and returns the text.
+fn rebased(copy: &mut Versioned<Text>, read: &Text, splice: Splice) -> String {
+    let update = copy.value.rebase(copy.next_of(0.into()), read.prepare(Dot::default(), splice).unwrap());
+    copy.apply(0.into(), update);
+    copy.value.to_string().replace(['(', ')'], "")
+}
+
+#[test]
+fn a_rebased_splice_hits_only_the_characters_that_were_read() {
+    for (tea, start) in teas() {
+        let mut copy = tea.clone();
+        type_in(&mut copy, 1, start + 2, "+");
+        type_in(&mut copy, 1, start, ">>");
+        assert_eq!(
+            rebased(&mut copy, &tea.value, Splice { index: start, delete: 3, insert: "Gin".into() }),
+            ">>Gin+. Ok"
+        );
+        assert_eq!(rebased(&mut copy, &tea.value, Splice::insert(start + 6, "o")), ">>Gin+. Ook");
+        assert_eq!(rebased(&mut copy, &tea.value, Splice::delete(start + 1, 3)), ">>Gin+ Ook");
+        assert_eq!(rebased(&mut copy, &tea.value, Splice::insert(start + 4, "!")), ">>Gin+! Ook");
+    }
+}
+
+#[test]
+fn a_rebased_splice_deletes_no_character_that_has_not_arrived() {
+    let mut behind = Versioned::new(Text::from("ab"));
+    let mut ahead = behind.clone();
+    type_in(&mut ahead, 1, 1, "x");
+    let draft = ahead.value.prepare(Dot::default(), Splice::delete(0, 2)).unwrap();
+    let update = behind.value.rebase(behind.next_of(0.into()), draft);
+    behind.apply(0.into(), update.clone());
+    ahead.apply(0.into(), update);
+    assert_eq!([behind.value.to_string(), ahead.value.to_string()], ["b", "xb"]);
 }
