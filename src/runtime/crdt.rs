@@ -18,6 +18,7 @@ mod monitor;
 mod origin;
 mod readable;
 mod status;
+mod text;
 
 pub use status::{PeerStatus, Status};
 
@@ -71,7 +72,7 @@ pub type Map<K, V> = Replica<LastWriter<K, V>>;
 /// If the future of an edit is dropped, the edit may still take effect.
 #[derive(Clone)]
 pub struct Replica<T: Mergeable> {
-    node: Handle<Request<T::Edit>, Response<T>>,
+    node: Handle<Request<T>, Response<T>>,
     /// Returns an update as peers will decode it. Unlike `open`, other methods cannot require serde's traits.
     decoded: fn(&Members, &T::Update) -> Option<T::Update>,
     host: Arc<Members>,
@@ -215,6 +216,8 @@ fn follow_version<R, T: Send + 'static>(node: &Handle<R, Response<T>>) -> watch:
 impl<T: Mergeable> Replica<T> {
     /// Applies an edit to this replica, and waits until it is durable here. Peers get it in the background.
     ///
+    /// An index refers to the value at that moment. For an index into a text that was read, use [`Replica::splice`].
+    ///
     /// # Errors
     ///
     /// Fails if the type refuses the edit, or the node has stopped. [`node::Error::Encoding`] refuses an edit that
@@ -265,7 +268,7 @@ impl<T: Mergeable> Replica<T> {
         }
     }
 
-    async fn call(&self, request: impl FnOnce(u64) -> Request<T::Edit>) -> Result<Response<T>, Error> {
+    async fn call(&self, request: impl FnOnce(u64) -> Request<T>) -> Result<Response<T>, Error> {
         let number = self.numbers.fetch_add(1, Relaxed);
         match self.node.call_numbered(request(number), number, Response::number).await? {
             Response::Rejected(_, Rejection::OfType(refusal)) => Err(Error::Failed(refusal)),

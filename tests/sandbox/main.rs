@@ -17,3 +17,4 @@ mod releases;
 mod restarts;
 mod retries;
 mod reuse;
+mod text;

@@ -9,7 +9,7 @@ use crate::broadcast::durable_causal::{DurableCausal, Message};
 use crate::crdt::{self, Crdt, Dot, Indication, Mergeable, Refusal, Versioned};
 use crate::event::{Emit, Event};
 use crate::runtime::codec::Shape;
-use crate::runtime::host::Members;
+use crate::runtime::host::{Feature, Members};
 use crate::stack::Stack;
 use crate::time::vector::VectorClock;
 use serde::{Serialize, de::DeserializeOwned};
@@ -20,8 +20,10 @@ use std::sync::{Arc, OnceLock};
 type OnLog<T> = Stack<crdt::Replica<Prepared<T>>, DurableCausal<<T as Crdt>::Update, <T as Mergeable>::Part>>;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) enum Request<E> {
-    Edit(u64, E),
+pub(super) enum Request<T: Crdt> {
+    Edit(u64, T::Edit),
+    /// An update that was prepared from an earlier value.
+    Rebase(u64, T::Update),
     Read(u64),
 }
 
@@ -58,8 +60,12 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned>> Process<T> {
         host: Arc<OnceLock<Arc<Members>>>,
         contacts: Contacts,
     ) -> Self {
-        let stack = Stack::new(crdt::Replica::on_log(Prepared(initial)), log);
+        let stack = Stack::new(crdt::Replica::on_log(Prepared::new(initial)), log);
         Process { stack, update_shape: Shape::of::<T::Update>(), host, contacts }
+    }
+
+    fn host(&self) -> &Members {
+        self.host.get().expect("the node has started")
     }
 
     /// Runs a handler of the stack, and translates its indications.
@@ -91,7 +97,7 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned>> Process<T> {
 }
 
 impl<T: Mergeable<Update: Serialize + DeserializeOwned>> Actor for Process<T> {
-    type Msg = Event<Request<T::Edit>, Response<T>, Message<T::Update, T::Part>>;
+    type Msg = Event<Request<T>, Response<T>, Message<T::Update, T::Part>>;
     type State = <OnLog<T> as Actor>::State;
     type Storage = <OnLog<T> as Actor>::Storage;
     type Timer = <OnLog<T> as Actor>::Timer;
@@ -103,29 +109,37 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned>> Actor for Process<T> {
 
     fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
         // The log delivers an update to its author in the step that broadcasts it, so the value has all earlier edits.
-        let Versioned { version, value: Prepared(value) } = &state.layer.copy;
-        let event = match event {
+        let Versioned { version, value: Prepared { value, .. } } = &state.layer.copy;
+        let dot = state.layer.copy.next_of(id);
+        let (number, update) = match event {
+            Event::Request(Request::Edit(number, edit)) => (number, value.prepare(dot, edit)),
+            Event::Request(Request::Rebase(number, draft)) => (number, Ok(value.rebase(dot, draft))),
             Event::Request(Request::Read(number)) => {
                 let copy = Versioned { version: version.clone(), value: value.clone() };
                 return out.indicate(id, Response::Value(number, copy));
             }
-            Event::Request(Request::Edit(number, edit)) => {
-                let host = self.host.get().expect("the node has started");
-                match readable::prepare(value, state.layer.copy.next_of(id), edit, host, &self.update_shape) {
-                    Ok(update) => Event::Request(crdt::Request::Edit { number, edit: update }),
-                    Err(rejection) => return out.indicate(id, Response::Rejected(number, rejection)),
-                }
-            }
             Event::Wire(message) => {
                 self.contacts.note(from, &message.version);
-                Event::Wire(message)
+                let event = Event::Wire(message);
+                return Self::delegate(out, |commands| self.stack.on_msg(id, state, from, event, commands));
             }
             Event::Indication(_) => return,
         };
-        Self::delegate(out, |commands| self.stack.on_msg(id, state, from, event, commands));
+        let admit = |update| readable::admit(value, dot, update, self.host(), &self.update_shape);
+        match update.map_err(Rejection::OfType).and_then(admit) {
+            Ok(update) => {
+                let event = Event::Request(crdt::Request::Edit { number, edit: update });
+                Self::delegate(out, |commands| self.stack.on_msg(id, state, from, event, commands));
+            }
+            Err(rejection) => out.indicate(id, Response::Rejected(number, rejection)),
+        }
     }
 
     fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &Self::Timer, out: &mut Out<Self>) {
+        // The feature itself would never start, because a spare address announces nothing.
+        let host = self.host();
+        let all_read_them = host.known_peers().into_iter().all(|peer| host.peer_has(peer, Feature::CompactParts));
+        state.to_mut().layer.copy.value.has_compact_parts = all_read_them;
         Self::delegate(out, |commands| self.stack.on_timeout(id, state, timer, commands));
     }
 
@@ -136,7 +150,16 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned>> Actor for Process<T> {
 
 /// A CRDT whose edits are updates already.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) struct Prepared<T>(T);
+pub(super) struct Prepared<T> {
+    value: T,
+    has_compact_parts: bool,
+}
+
+impl<T> Prepared<T> {
+    fn new(value: T) -> Self {
+        Prepared { value, has_compact_parts: false }
+    }
+}
 
 impl<T: Mergeable> Crdt for Prepared<T> {
     type Edit = T::Update;
@@ -148,11 +171,11 @@ impl<T: Mergeable> Crdt for Prepared<T> {
     }
 
     fn apply(&mut self, dot: Dot, update: T::Update) -> Vec<T::Change> {
-        self.0.apply(dot, update)
+        self.value.apply(dot, update)
     }
 
     fn anticipate(&mut self, update: &T::Update) -> Option<Vec<T::Change>> {
-        self.0.anticipate(update)
+        self.value.anticipate(update)
     }
 }
 
@@ -160,14 +183,14 @@ impl<T: Mergeable> Mergeable for Prepared<T> {
     type Part = T::Part;
 
     fn merge(&mut self, version: &VectorClock, other: &Versioned<Self>) -> Vec<T::Change> {
-        self.0.merge(version, &Versioned { version: other.version.clone(), value: other.value.0.clone() })
+        self.value.merge(version, &Versioned { version: other.version.clone(), value: other.value.value.clone() })
     }
 
     fn parts(&self) -> Vec<T::Part> {
-        self.0.parts()
+        if self.has_compact_parts { self.value.compact_parts() } else { self.value.parts() }
     }
 
     fn from_parts(parts: &[T::Part]) -> Self {
-        Prepared(T::from_parts(parts))
+        Prepared::new(T::from_parts(parts))
     }
 }

@@ -22,7 +22,7 @@ pub(super) struct Backup {
 
 impl Backup {
     pub fn of<T: Mergeable<Part: Serialize + DeserializeOwned>>(value: &T) -> Result<Self, Error> {
-        let parts = Encoding::Cbor.encode(&value.parts());
+        let parts = Encoding::Cbor.encode(&value.compact_parts());
         let parts = parts.map_err(|error| Error::Backup(format!("cannot encode the value: {error}")))?;
         Ok(Backup { id: env::random(), parts })
     }

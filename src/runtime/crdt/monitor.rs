@@ -33,7 +33,7 @@ struct Publication {
 }
 
 pub(super) struct Monitor<T: Mergeable> {
-    pub node: Handle<Request<T::Edit>, Response<T>>,
+    pub node: Handle<Request<T>, Response<T>>,
     pub host: Arc<Members>,
     pub version: watch::Receiver<VectorClock>,
     pub contacts: Contacts,

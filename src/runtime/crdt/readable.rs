@@ -1,4 +1,4 @@
-//! Turns an edit into an update that every replica reads in the same way, or refuses it.
+//! Admits only updates that every replica reads in the same way.
 //!
 //! An encoding may round a value, or skip a field. An author that kept the original would differ from its peers for
 //! ever, with an equal version. And updates are delivered in order, so a peer that cannot read one gets no later one.
@@ -16,15 +16,14 @@ pub(super) enum Rejection {
     Unreadable(String),
 }
 
-/// Returns the update of an edit, as peers will decode it. `shape` is that of the updates.
-pub(super) fn prepare<T: Mergeable<Update: Serialize + DeserializeOwned>>(
+/// Returns an update of `value` as peers will decode it. `shape` is that of the updates.
+pub(super) fn admit<T: Mergeable<Update: Serialize + DeserializeOwned>>(
     value: &T,
     dot: Dot,
-    edit: T::Edit,
+    original: T::Update,
     host: &Members,
     shape: &Shape,
 ) -> Result<T::Update, Rejection> {
-    let original = value.prepare(dot, edit).map_err(Rejection::OfType)?;
     let mut update = decoded(host, &original).map_err(|error| Rejection::Unreadable(error.to_string()))?;
     // An update for another key or element has not observed the writes that it must replace.
     if update != original

@@ -35,6 +35,8 @@ pub enum Feature {
     ReplyLimit,
     /// A node of Dynamo lists its keys for a peer.
     Listing,
+    /// The snapshot of a CRDT has compact parts, such as the packed runs of a text.
+    CompactParts,
 }
 
 impl Feature {
@@ -46,6 +48,7 @@ impl Feature {
         Feature::Reuse,
         Feature::ReplyLimit,
         Feature::Listing,
+        Feature::CompactParts,
     ];
 
     /// Returns the name in announcements and in the member record. It must never change, or be used again.
@@ -57,6 +60,7 @@ impl Feature {
             Feature::Reuse => "reuse",
             Feature::ReplyLimit => "reply limit",
             Feature::Listing => "listing",
+            Feature::CompactParts => "compact parts",
         }
     }
 }
