@@ -31,9 +31,9 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two processes make two edits each, anywhere in "BC"
-    edits_at_any_position: verified(6_774, editing("BC", typing(3, &["ab", "x-"])));
+    edits_at_any_position: verified(6_767, editing("BC", typing(3, &["ab", "x-"])));
     /// two processes insert at the same position, and then between the two new characters
-    inserts_at_same_position: verified(925, editing("", typing(2, &["ab", "xy"])));
+    inserts_at_same_position: verified(896, editing("", typing(2, &["ab", "xy"])));
     /// one process deletes a character and inserts another, while the other process also deletes
     concurrent_deletes: verified(52, editing("", typing(1, &["a-b", "-"])));
     /// three processes: one deletes "x", and the others insert before or after it
@@ -47,13 +47,13 @@ systems! {
     /// with the textbook's positions, one process types "ab" letter by letter, and the other "x" there: expects "axb"
     interleaving_anomaly: violated(35, "no interleaving", 4, interleaved());
     /// two processes type two letters each into "BC", and one may replace "B": each word stays together
-    words_stay_together: verified(0, lossy(typing_words_in(Text::from("BC"))));
+    words_stay_together: verified(5_461, lossy(typing_words_in(Text::from("BC"))));
     /// as `words_stay_together`, with abbreviated positions
-    words_stay_together_below_anchor: verified(0, lossy(typing_words_in(nested(34))));
+    words_stay_together_below_anchor: verified(5_461, lossy(typing_words_in(nested(34))));
     /// edits insert, replace and delete two characters at once, also within each other
-    range_edits: verified(469, editing("BCD", splicing()));
+    range_edits: verified(463, editing("BCD", splicing()));
     /// the edits of `range_edits`, by two processes that exchange full states
-    state_based_range_edits: verified(3_933, lossy(merging(Text::from("BCD"), splicing())));
+    state_based_range_edits: verified(3_903, lossy(merging(Text::from("BCD"), splicing())));
     /// two processes edit a text whose next position is the first to be abbreviated
     long_position_ids: verified(653, broadcasting(nested(31), typing(3, &["ab", "x"])));
     /// two processes edit a text with abbreviated positions, and one deletes the other's anchor

@@ -14,7 +14,7 @@ use tla_eval::Value;
 
 pub(super) fn suite() -> Suite {
     Suite::new()
-        .exhaustive(conformance(["a-b", "x"]).taking(276).besides("refused edits"))
+        .exhaustive(conformance(["a-b", "x"]).taking(273).besides("refused edits"))
         .sample(conformance(["ab-cd-", "x-yz-w"]).constant("Edits", tuple([6, 6].map(number))))
 }
 
