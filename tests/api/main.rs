@@ -59,6 +59,8 @@ const COMPATIBLE: &[&[&str]] = &[
     // Their impl also covers a builder with a bound port. A test in `node::hosted` pins the former paths.
     &["changed: pub async fn ", "::Builder<A>::open("],
     &["changed: pub async fn ", "::Builder<A>::open_as<"],
+    // The derived impl names the associated types of private fields. `Crdt` has always required `Clone` of them all.
+    &["::Clone for synod::runtime::crdt::Replica<T> where "],
 ];
 
 /// For each selection, the result of [`Workspace::document`].
