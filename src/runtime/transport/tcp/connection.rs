@@ -20,11 +20,13 @@ use super::queue::Carries;
 use super::wire::Incarnation;
 use super::{receive, send};
 use crate::runtime::env;
+use crate::runtime::transport::counters::Refusal;
 use serde::de::DeserializeOwned;
 use stateright::actor::Id;
 use std::fmt::Display;
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::sync::{OwnedMutexGuard, watch};
+use tokio::time::timeout;
 
 /// A connection whose other side is a peer.
 pub(super) struct Connection {
@@ -83,7 +85,12 @@ where
         if is_common || !dialled {
             let _turn = match turn {
                 Some(turn) => turn,
-                None => peer.turn.clone().lock_owned().await,
+                // Until its turn, nothing shows that this connection is alive. If it has died before the peer noticed
+                // it, the one-way connection never ends.
+                None => match timeout(shared.settings.stall, peer.turn.clone().lock_owned()).await {
+                    Ok(turn) => turn,
+                    Err(_) => return Ended::Refused(Refusal::Silent),
+                },
             };
             let _heard = Holds::new(&peer.line.heard);
             receive::messages(shared, peer, incarnation, reader, &knows_control).await
