@@ -305,6 +305,8 @@ fn the_topic_index_names_go_programs_that_exist() {
 fn replicated_data_survives_server_restarts() {
     assert_eq!(run(env!("CARGO_BIN_EXE_document")), "after six kills, all three have the same 483 characters\n");
     assert_eq!(run(env!("CARGO_BIN_EXE_likes")), "165 likes, tags [\"cats\", \"tea\"]\n".repeat(3));
+    assert_eq!(run(env!("CARGO_BIN_EXE_settings")), "the volume is Some(7)\n");
+    assert_eq!(run(env!("CARGO_BIN_EXE_export")), "the new cluster has [\"milk\", \"tea\"]\n");
     assert_eq!(run(env!("CARGO_BIN_EXE_bank")), "[-30, -30, -30, 30, 30, 30]\n");
     assert_eq!(run(env!("CARGO_BIN_EXE_failover")), "node 1 alone has \"tea\"\nnode 0 alone has \"tea\"\n");
 }
