@@ -141,8 +141,8 @@ where
         self.call(|number| Request::Delete { number, key, context }).await.map(drop)
     }
 
-    /// Returns the keys of the whole cluster in ascending order, while it serves. To export the data, [`get`](Self::get)
-    /// each of them.
+    /// Returns the keys of the whole cluster in ascending order, while it serves. To export the data,
+    /// [`get`](Self::get) each of them.
     ///
     /// The list has every key that has had an acknowledged value since before the call. It may have keys that were
     /// deleted, if a node has missed that. A node that has left must keep running until it has no keys, as always.

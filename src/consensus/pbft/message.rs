@@ -98,7 +98,7 @@ pub enum Content<C, O, P, S> {
     },
     /// A part of a snapshot.
     Part(P),
-    /// The digest of the outputs of each request that a batch has executed. A replica only saves it, to compare a replay.
+    /// The digest of the outputs of each request that a batch has executed. It is only saved, to check a replay.
     Outputs(Vec<Digest>),
 }
 

@@ -16,7 +16,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 /// Overwrites each byte of a string. It is no backtick, with which serde's messages quote a name.
 const FILLER: u8 = b'?';
 
-/// Returns a variant in the value that the shape `old` lacks, and that has one of the `names`. `new` is the shape of `T`.
+/// Returns a variant in the value that has one of the `names`, and that the shape `old` lacks. `new` is that of `T`.
 pub(in crate::runtime) fn new_variant<T: Serialize + DeserializeOwned>(
     value: &T,
     new: &Shape,

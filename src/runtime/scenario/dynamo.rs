@@ -71,7 +71,7 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Store<V>> {
         context
     }
 
-    /// A value that was acknowledged before the listing, and that nobody has tried to replace since, keeps its key listed.
+    /// A key must be listed if it has a value that was acknowledged before, and that no client has tried to replace.
     async fn list_keys(&self, node: &Client<usize, V>) -> Result<(), String> {
         let is_kept = |write: &Write| write.is_acknowledged && !write.may_be_replaced;
         let kept = || {
