@@ -3,7 +3,8 @@
 use crate::consensus::replicated_log::WINDOW;
 use crate::runtime::env::Tunable;
 
-const MAX_IN_FLIGHT: Tunable<u64> = Tunable::new("most bytes of calls", 8 << 20, 2 << 10..=1 << 20);
+/// A snapshot travels an eighth of this per round trip, so with less a simulated transfer would miss its deadline.
+const MAX_IN_FLIGHT: Tunable<u64> = Tunable::new("most bytes of calls", 8 << 20, 8 << 10..=1 << 20);
 const MIN_SPOOL: Tunable<u64> = Tunable::new("smallest spool", 8 << 20, 16 << 10..=1 << 20);
 const MAX_GROWTH: Tunable<u64> = Tunable::new("largest journal growth", u64::MAX, 4 << 10..=256 << 10);
 
