@@ -174,7 +174,7 @@ fn a_killed_leader_leads_again_with_a_larger_token() {
 #[test]
 fn an_application_is_upgraded_one_replica_at_a_time() {
     let output = run(env!("CARGO_BIN_EXE_upgrade"));
-    assert_eq!(output.matches("without the upgrade: the encoding of version 0 has changed").count(), 3, "{output}");
+    assert_eq!(output.matches("without the upgrade: the types of version 0 have changed").count(), 3, "{output}");
     assert!(output.contains("the balance is 90\na fee waits for the others: true\n"), "{output}");
     assert!(output.ends_with(&"balance and fees: (55, 5)\n".repeat(3)), "{output}");
 }
