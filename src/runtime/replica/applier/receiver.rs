@@ -4,6 +4,7 @@ use super::mailbox::{Mailbox, Work};
 use crate::runtime::env::{self, Tunable};
 use crate::runtime::replica::log::transfer::{Cursor, Item, Transfer};
 use crate::runtime::replica::shared::call::Input;
+use crate::runtime::transport::tcp::PeerRegistry;
 use stateright::actor::Id;
 use std::sync::mpsc::RecvTimeoutError;
 use std::time::Duration;
@@ -26,11 +27,13 @@ pub(super) struct Receiver {
     cursor: Cursor,
     /// The longest wait for an item.
     limit: Duration,
+    /// The peer's incarnation before the first request.
+    incarnation: Option<u64>,
 }
 
 impl Receiver {
     pub fn new(peer: Id, limit: Duration) -> Self {
-        Receiver { peer, peeked: None, limit, cursor: Cursor { transfer: env::random(), item: 0 } }
+        Receiver { peer, peeked: None, limit, incarnation: None, cursor: Cursor { transfer: env::random(), item: 0 } }
     }
 
     /// Blocks until the next item arrives. Returns `None` if the transfer is given up, or the replica stops.
@@ -41,6 +44,7 @@ impl Receiver {
             return Some(item);
         }
         if self.cursor.item == 0 {
+            self.incarnation = self.current_incarnation(mailbox);
             self.request(mailbox);
         }
         let start = Instant::now();
@@ -49,6 +53,10 @@ impl Receiver {
         loop {
             match mailbox.receive(retry.saturating_duration_since(Instant::now())) {
                 Ok(Work::Received(_, Transfer::Item(cursor, item))) if cursor == self.cursor => {
+                    // A restarted peer takes a repeated first request for a new transfer, and sends another snapshot.
+                    if self.current_incarnation(mailbox) != self.incarnation {
+                        return None;
+                    }
                     self.cursor.item += 1;
                     // The next item travels while this one is written.
                     if !matches!(item, Item::End | Item::Unknown) {
@@ -86,6 +94,10 @@ impl Receiver {
     pub fn cancel<O>(mut self, mailbox: &Mailbox<O>) {
         self.cursor.item = Cursor::CANCEL;
         self.request(mailbox);
+    }
+
+    fn current_incarnation<O>(&self, mailbox: &Mailbox<O>) -> Option<u64> {
+        mailbox.shared.members.last_seen(self.peer).map(|moment| moment.incarnation)
     }
 
     fn request<O>(&self, mailbox: &Mailbox<O>) {

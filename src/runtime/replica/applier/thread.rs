@@ -48,6 +48,8 @@ pub(super) struct Thread<A: Application> {
     /// The outgoing transfers and the backups. They hold snapshots, which are dropped before the machine.
     senders: BTreeMap<Id, Sender>,
     exports: Vec<(Weak<Export>, Chunks<'static>)>,
+    /// The last transfer that has begun for each peer, also if its sender is gone.
+    last_transfers: BTreeMap<Id, u64>,
     machine: A,
     applied: u64,
     /// A replicated time that is no earlier than that of any applied command. It is 0 until the first envelope.
@@ -74,6 +76,7 @@ impl<A: Application> Thread<A> {
         Thread {
             senders: BTreeMap::new(),
             exports: Vec::new(),
+            last_transfers: BTreeMap::new(),
             machine,
             applied,
             time: 0,

@@ -41,7 +41,10 @@ impl<A: Application> Thread<A> {
 
     fn next_item(&mut self, peer: Id, cursor: Cursor) -> Result<Option<Item>, MachineError> {
         let size = self.shared.limits.batch();
-        if cursor.item == 0 && !self.awaits_state() && self.senders.get(&peer).is_none_or(|it| !it.serves(cursor)) {
+        // A repeated first request must not begin the transfer again. The peer may have the index of the first snapshot,
+        // and would take the next one for the state at that index.
+        if cursor.item == 0 && !self.awaits_state() && self.last_transfers.get(&peer) != Some(&cursor.transfer) {
+            self.last_transfers.insert(peer, cursor.transfer);
             self.senders.remove(&peer);
             let spool = Spool::new(&self.shared.directory, peer, self.shared.limits.spool());
             let source = self.source(size as usize)?;
