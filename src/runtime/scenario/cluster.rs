@@ -107,8 +107,17 @@ impl<S: Service> Cluster<S> {
 
     /// Returns the last incarnation of `peer` that is in the record of member `id`.
     pub fn last_seen(&self, id: usize, peer: usize) -> Option<u64> {
-        let record = fs::read(&self.directory(id).join(S::RECORD)).ok()?;
-        serde_json::from_slice::<serde_json::Value>(&record).ok()?["seen"][peer.to_string()]["incarnation"].as_u64()
+        self.record(id)?["seen"][peer.to_string()]["incarnation"].as_u64()
+    }
+
+    /// Returns the ID of the storage of `owner` that is in the record of member `id`.
+    pub fn known_storage(&self, id: usize, owner: usize) -> Option<u64> {
+        let record = self.record(id)?;
+        if id == owner { record["store"].as_u64() } else { record["stores"][owner.to_string()].as_u64() }
+    }
+
+    fn record(&self, id: usize) -> Option<serde_json::Value> {
+        serde_json::from_slice(&fs::read(&self.directory(id).join(S::RECORD)).ok()?).ok()
     }
 
     pub fn size(&self) -> usize {

@@ -116,7 +116,7 @@ impl<H> Member<H> {
         self.is_old_copy = true;
     }
 
-    fn lose_volume(&mut self) {
+    pub fn lose_volume(&mut self) {
         self.is_damaged = true;
         self.losses += 1;
         self.corrupted_in_start = None;

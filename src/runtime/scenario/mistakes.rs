@@ -148,10 +148,17 @@ impl<S: Service> Target<S> {
         }
         let volume =
             if wrong.is_empty() { "an empty volume".into() } else { format!("a copy of {}", cluster.name(other)) };
+        let own_storage = cluster.known_storage(self.id, self.id);
         self.member(|member| member.wrong_volume = Some(wrong));
         self.restart_with(Some(Mistake::Volume));
         self.last(&format!("mount {volume} on")).await;
         self.restart_with(None);
+        // A new member trusts the first storage that it meets under an ID, and then takes the right one for wiped.
+        let is_misled =
+            |peer| peer != self.id && cluster.known_storage(peer, self.id).is_some_and(|it| Some(it) != own_storage);
+        if (0..cluster.size()).any(is_misled) {
+            self.member(Member::lose_volume);
+        }
     }
 
     /// Flips a bit, or deletes a file, and sometimes restarts the member.

@@ -28,6 +28,8 @@ struct Command {
     /// The index at which it was last applied.
     index: Option<u64>,
     is_refused: bool,
+    /// Whether a former cluster has applied it, so that the survivor that this one began with may have its key.
+    may_be_inherited: bool,
     /// If it has a key, the milliseconds after which it may be applied again.
     retention: Option<u64>,
 }
@@ -40,6 +42,7 @@ impl Ledger {
         let kept = BTreeMap::from_iter(self.log.range(..=index).map(|(index, (number, _))| (*number, *index)));
         commands.retain(|number, command| {
             command.after = 0;
+            command.may_be_inherited = may_have_more && (command.index.is_some() || command.may_be_inherited);
             command.index = kept.get(number).copied();
             may_have_more || command.index.is_some()
         });
@@ -60,13 +63,27 @@ impl Ledger {
         self.log.last_key_value().map_or(0, |(index, _)| *index)
     }
 
+    /// Returns whether there is a first command, and this version has governed it.
+    pub fn begins_in_version(&self, version: u32) -> bool {
+        self.log.first_key_value().is_some_and(|(_, (_, governing))| *governing == version)
+    }
+
     pub fn propose(&mut self, number: u64) {
-        self.commands.insert(number, Command { after: self.seen, index: None, is_refused: false, retention: None });
+        self.commands.insert(
+            number,
+            Command { after: self.seen, index: None, may_be_inherited: false, is_refused: false, retention: None },
+        );
     }
 
     /// Notes the first attempt of a request with a key, or a retry.
     pub fn propose_with_key(&mut self, number: u64, retention: u64) {
-        let first = Command { after: self.seen, index: None, is_refused: false, retention: Some(retention) };
+        let first = Command {
+            after: self.seen,
+            index: None,
+            may_be_inherited: false,
+            is_refused: false,
+            retention: Some(retention),
+        };
         self.commands.entry(number).or_insert(first);
     }
 
@@ -100,11 +117,15 @@ impl Ledger {
 
     /// The caller has learned that the command was applied, and perhaps its output. Returns its index.
     pub fn acknowledge(&mut self, number: u64, output: Option<Output>) -> Result<u64, String> {
-        let index = self.commands[&number].index.ok_or(format!("an acknowledged command was not applied: {number}"))?;
+        let command = self.commands[&number];
+        if command.index.is_none() && command.may_be_inherited {
+            return Ok(self.seen);
+        }
+        let index = command.index.ok_or(format!("an acknowledged command was not applied: {number}"))?;
         // A request whose key has expired has several indices.
         let is_own = |output: &Output| self.log.get(&output.index).is_some_and(|(applied, _)| *applied == number);
         let index = output.filter(is_own).map_or(index, |output| output.index);
-        if output.is_some() || self.commands[&number].retention.is_none() {
+        if output.is_some() || command.retention.is_none() {
             self.seen = self.seen.max(index);
         }
         match output.filter(|output| output.index != index) {

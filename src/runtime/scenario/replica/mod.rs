@@ -138,7 +138,9 @@ impl Cluster<Replicas> {
 
     fn note_deployment(&self) {
         let is_blocked = !self.those(|member| member.is_healthy() && !member.was_upgraded).is_empty();
-        let is_held = self.service.releases.last().is_some_and(|last| last.is_held) && !self.service.starts_upgraded;
+        // A cluster that the next release has founded has nothing to hold back.
+        let has_old_data = lock(&self.service.ledger).begins_in_version(0) && !self.service.starts_upgraded;
+        let is_held = self.service.releases.last().is_some_and(|last| last.is_held) && has_old_data;
         self.service.was_deployed.fetch_or(!is_blocked && !is_held, Relaxed);
     }
 

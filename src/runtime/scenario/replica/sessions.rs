@@ -5,6 +5,7 @@ use crate::runtime::env::lock;
 use crate::runtime::replica::observed::{self, Command};
 use crate::runtime::replica::{Error, Session};
 use crate::runtime::scenario::cluster::Cluster;
+use crate::runtime::scenario::deployment::OnReplicas;
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::time::timeout;
 
@@ -62,7 +63,10 @@ impl Cluster<Replicas> {
             }
             return lock(&self.service.clients).push_back(client);
         }
-        let is_applied = result.as_ref().is_some_and(|result| self.on_result(id, number, result.as_ref()));
+        // That answer needs only the commit, and the ledger knows a command once a machine has applied it.
+        let is_unapplied = matches!(result, Some(Err(Error::NotARetry))) && Replicas::catch_up(replica).await.is_err();
+        let is_applied =
+            is_unapplied || result.as_ref().is_some_and(|result| self.on_result(id, number, result.as_ref()));
         match result {
             Some(Err(Error::SessionExpired)) if is_first_attempt && keeps_all_sessions() => {
                 return self.run.fail("a first attempt has an unknown outcome: its session has expired".into());
