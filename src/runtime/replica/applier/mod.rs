@@ -10,13 +10,11 @@
 mod answers;
 mod auditor;
 mod mailbox;
-mod outputs;
+pub(super) mod outputs;
 mod receiver;
 mod sender;
 mod spool;
 mod thread;
-
-pub(crate) use outputs::KEPT_OUTPUTS;
 
 use crate::runtime::env::{self, Tunable, invariant};
 use crate::runtime::replica::error::{Error, catch_panic};

@@ -6,7 +6,7 @@ use crate::runtime::Encoding;
 use crate::runtime::codec::Format;
 use crate::runtime::codec::{Digest, Specimen};
 use crate::runtime::env::{BoxFuture, fs};
-use crate::runtime::replica::applier;
+use crate::runtime::replica::applier::outputs::KEPT_OUTPUTS;
 use crate::runtime::replica::calls::handle::Replica;
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::log::engine;
@@ -138,7 +138,7 @@ pub fn session_limit() -> u64 {
 
 /// Returns the number of sessions whose outputs a replica keeps in this run.
 pub fn kept_outputs() -> u64 {
-    applier::KEPT_OUTPUTS.get() as u64
+    KEPT_OUTPUTS.get() as u64
 }
 
 fn opener<C, A>(new: impl Fn(&Observer) -> A + Send + Sync + 'static) -> Opener
