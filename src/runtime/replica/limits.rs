@@ -3,10 +3,10 @@
 use crate::consensus::replicated_log::WINDOW;
 use crate::runtime::env::Tunable;
 
-/// A snapshot travels an eighth of this per round trip, so with less a simulated transfer would miss its deadline.
-const MAX_IN_FLIGHT: Tunable<u64> = Tunable::new("most bytes of calls", 8 << 20, 8 << 10..=1 << 20);
+const MAX_IN_FLIGHT: Tunable<u64> = Tunable::new("most bytes of calls", 8 << 20, 2 << 10..=1 << 20);
 const MIN_SPOOL: Tunable<u64> = Tunable::new("smallest spool", 8 << 20, 16 << 10..=1 << 20);
 const MAX_GROWTH: Tunable<u64> = Tunable::new("largest journal growth", u64::MAX, 4 << 10..=256 << 10);
+const MIN_TRANSFER_ITEM: u64 = 4 << 10;
 
 /// The bounds on memory, all of which follow from [`Options::log_bytes`](super::Options::log_bytes).
 #[derive(Clone, Copy, Debug)]
@@ -44,5 +44,10 @@ impl Limits {
     /// Returns the bytes of commands in a message that has several.
     pub fn batch(self) -> u64 {
         self.in_flight() / 8
+    }
+
+    /// Returns the bytes of an item of a state transfer. Each takes a round trip, so even a tiny log has a minimum.
+    pub fn transfer_item(self) -> u64 {
+        self.batch().max(MIN_TRANSFER_ITEM)
     }
 }
