@@ -66,6 +66,9 @@ fn nodes(replicas: usize, max_message_bytes: u64) -> Vec<Node> {
             .max_request_operations(MAX_REQUEST_OPERATIONS)
             .max_message_bytes(max_message_bytes);
     }
+    // Each reply to the last client ends after one output.
+    let last = &mut nodes[replicas + 1].pbft;
+    *last = last.clone().max_reply_bytes(1);
     nodes
 }
 

@@ -5,7 +5,7 @@ use super::soak::{CHECKPOINT_INTERVAL, MAX_PENDING_REQUESTS, MAX_REQUEST_OPERATI
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::consensus::pbft::Timer;
-use synod::consensus::pbft::message::{Message, Phase, Vote};
+use synod::consensus::pbft::message::{Message, Operation, Phase, Vote};
 use synod::consensus::replicated_log::{Indication, Refusal, Request};
 use synod::system::LocalStep;
 use synod_testkit::view::Field;
@@ -147,7 +147,8 @@ fn check_client(step: &Step<'_>, before: &Private, after: &Private, combines: bo
         assert_eq!(to, primary(after.known_view as u64), "a request must go to the known primary");
         let limit = if combines { MAX_REQUEST_OPERATIONS } else { 1 };
         let expected = after.queued.min(limit);
-        assert_eq!(request.value.operations.len(), expected, "a request must carry the operations that fit");
+        let operations = request.value.operations.iter().filter(|it| !matches!(it, Operation::LimitOutputs(_)));
+        assert_eq!(operations.count(), expected, "a request must carry the operations that fit");
     }
 }
 
@@ -200,7 +201,10 @@ fn check_proposals(step: &Step<'_>, before: &Private, after: &Private, combines:
         if !combines {
             assert_eq!(batch.len(), 1, "a batch must stay within the size limit");
         } else {
-            assert_eq!(after.pending, after.proposed, "a batch must take all requests that fit");
+            // A step includes the messages to itself, so the primary's own next request may follow its proposal.
+            let is_late = |request: &(usize, usize)| Id::from(request.0) == id && !before.knows(*request);
+            let is_taken = |request| after.proposed.contains(request) || is_late(request);
+            assert!(after.pending.iter().all(is_taken), "a batch must take all requests that fit");
         }
         for request in batch.iter().map(|it| (usize::from(it.signer), it.value.timestamp as usize)) {
             assert!(!proposed.contains(&request), "a request must be proposed once in a view");
