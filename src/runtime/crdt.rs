@@ -50,6 +50,10 @@ use tokio::sync::watch;
 
 const REMEDY: Remedy = Remedy("start a replica on an empty directory, under a spare ID that was never used");
 
+const RESTORED_REMEDY: Remedy = Remedy(
+    "restore the backup that this cluster began with into an empty directory, under a spare ID that was never used",
+);
+
 // The settings of the log, which production leaves at their defaults.
 const PERIOD: Tunable<u64> = Tunable::new("CRDT snapshot period", durable_causal::PERIOD, 1..=128);
 const INTERVAL: Tunable<Duration> = Tunable::new(
@@ -153,7 +157,8 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
         let host_of_actor = Arc::new(OnceLock::new());
         let contacts = Contacts::default();
         let process = Process::new(value, log, host_of_actor.clone(), contacts.clone());
-        let builder = Node::builder(process).config(config).remedy(REMEDY);
+        let remedy = if origin.identity.is_some() { RESTORED_REMEDY } else { REMEDY };
+        let builder = Node::builder(process).config(config).remedy(remedy);
         let builder = if origin.has_edit_ids { builder.cluster_label(origin.algorithm.into()) } else { builder };
 
         let copy = directory.join(origin::COPY);
