@@ -13,6 +13,7 @@ use super::ledger::{Ledger, PromiseCheck, Reporting};
 use super::meters::{Meters, TrafficMeters};
 use super::peers::Peers;
 use super::process::{Early, Process, Watcher};
+use super::rounds::{RoundRules, Rounds};
 use super::run::{Progress, Run};
 use super::status::Told;
 use super::throttle::Throttle;
@@ -68,6 +69,7 @@ struct Parts<A: Module> {
     scribe: Option<Scribe<A>>,
     watcher: Option<Watcher<A>>,
     early: Option<Arc<MayPrecedeSave<A>>>,
+    rounds: Option<RoundRules<A>>,
     check_promise: Option<PromiseCheck<A>>,
     expected: usize,
     allows_restart: bool,
@@ -90,6 +92,7 @@ impl<A: Module> Builder<A> {
             scribe: None,
             watcher: None,
             early: None,
+            rounds: None,
             check_promise: None,
             expected: 0,
             allows_restart: false,
@@ -265,6 +268,13 @@ impl<A: Module, T, S> Builder<A, T, S> {
         self
     }
 
+    /// Replicates a log in rounds. A recording node does not, since it never sends early.
+    #[doc(hidden)]
+    pub fn in_rounds(mut self, rules: RoundRules<A>) -> Self {
+        self.parts.rounds = Some(rules);
+        self
+    }
+
     /// Makes a simulation check each message, as it leaves, against the last value whose save has completed.
     pub(in crate::runtime) fn checking_promises(mut self, check: PromiseCheck<A>) -> Self {
         self.parts.check_promise = Some(check);
@@ -367,8 +377,11 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         let supervisor = host.clone().map(supervise);
         let recovery = process.recovery.clone();
         process.throttle = parts.throttles_peers.then(Throttle::new);
+        let rounds = Rounds::new(parts.rounds.filter(|_| process.tape.is_none()));
+        let gate = rounds.gate().clone();
         let run = Run {
             process,
+            rounds,
             limit: config.batch.get(),
             inbox: Inbox::new(inbox),
             requests: asked,
@@ -401,6 +414,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
             request_limit: parts.request_limit,
             size_of: crate::size::of,
             indications,
+            gate,
             peers,
             stop,
             outcome,

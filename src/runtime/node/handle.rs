@@ -5,6 +5,7 @@ use super::error::Error;
 use super::indications::{Indications, Queue};
 use super::peers::Peers;
 use super::recovery::Recovery;
+use super::rounds::Gate;
 use super::run::{Ask, LINGER, Reply, all_sent};
 use super::status::{Status, Told, Waiting};
 use super::suspension::{self, Failing, Suspension, Trouble};
@@ -44,6 +45,7 @@ pub(super) struct Shared<R, I> {
     pub request_limit: u64,
     pub size_of: fn(&R) -> u64,
     pub indications: Arc<Queue<I>>,
+    pub gate: Arc<Gate>,
     pub peers: Peers,
     pub stop: watch::Sender<bool>,
     pub outcome: watch::Receiver<Outcome>,
@@ -230,6 +232,18 @@ impl<R, I> Handle<R, I> {
             Ok(()) => Ok(()),
             Err(_) => Err(self.why().await),
         }
+    }
+
+    /// Returns whether a node that replicates [in rounds](super::Builder::in_rounds) would handle a proposal now.
+    pub(crate) fn takes_proposals(&self) -> bool {
+        self.shared.gate.is_open()
+    }
+
+    /// Waits until a node that replicates [in rounds](super::Builder::in_rounds) would handle a proposal, or refuse it.
+    /// The caller should then submit all of its waiting proposals in one request.
+    #[doc(hidden)]
+    pub async fn next_round(&self) {
+        self.shared.gate.opened().await;
     }
 
     /// Returns a stream of the process's indications. With several streams, each indication goes to one of them.

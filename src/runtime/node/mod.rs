@@ -93,6 +93,7 @@ pub mod meters;
 pub mod peers;
 mod process;
 mod recovery;
+mod rounds;
 mod run;
 mod status;
 mod suspension;
@@ -107,6 +108,8 @@ pub use error::{CallError, Cause, Error};
 pub use handle::Handle;
 pub use indications::Indications;
 pub use peers::{Peers, PeersError};
+#[doc(hidden)]
+pub use rounds::RoundRules;
 pub use status::{Done, Status, Waiting};
 pub use suspension::Suspension;
 pub use transport_source::{Named, OverTcp};

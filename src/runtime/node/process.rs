@@ -55,6 +55,10 @@ pub(super) struct Process<A: Module> {
     /// Present only in a simulation.
     pub ledger: Option<Ledger<A>>,
     early: Option<Early<A>>,
+    /// Whether the steps are those of a round, which count as one.
+    is_in_round: bool,
+    /// The effects of the round's steps so far.
+    round: Option<Effects<A>>,
     watcher: Option<Watcher<A>>,
     /// Whether some indications may be released before the batch is durable, and the watcher has not seen their state.
     unshown: bool,
@@ -83,6 +87,8 @@ impl<A: Module> Process<A> {
             tape,
             early,
             ledger,
+            is_in_round: false,
+            round: None,
             recovery: Recovery::default(),
             throttle: None,
             watcher: None,
@@ -148,8 +154,37 @@ impl<A: Module> Process<A> {
             self.core.remember(&effects.changes);
             self.arm(&effects.changes, now);
         }
-        self.gather(effects);
+        if self.is_in_round {
+            self.add_to_round(effects);
+        } else {
+            self.gather(effects);
+        }
         Ok(())
+    }
+
+    /// Treats the steps until [`end_round`](Self::end_round) as one, so that the messages of all may leave early.
+    pub fn begin_round(&mut self) {
+        invariant!(self.tape.is_none(), "a recording has the effects of each step");
+        self.is_in_round = true;
+    }
+
+    fn add_to_round(&mut self, effects: Effects<A>) {
+        let Some(round) = &mut self.round else {
+            self.round = Some(effects);
+            return;
+        };
+        round.saved = effects.saved.or(round.saved.take());
+        round.sent.extend(effects.sent);
+        round.indications.extend(effects.indications);
+        // The batch still counts the step.
+        self.batch.add(Effects::none());
+    }
+
+    pub fn end_round(&mut self) {
+        self.is_in_round = false;
+        if let Some(effects) = self.round.take() {
+            self.gather(effects);
+        }
     }
 
     /// Resolves the pending random choices, and any that they cause, until the batch has `limit` steps.
@@ -200,7 +235,7 @@ impl<A: Module> Process<A> {
 
     /// Returns the number of the next indication that the process will make.
     pub fn indications(&self) -> u64 {
-        self.indications
+        self.indications + self.round.as_ref().map_or(0, |round| round.indications.len() as u64)
     }
 
     /// Applies the timer changes. Durations count from `now`.

@@ -12,6 +12,7 @@ use super::ledger::Ledger;
 use super::meters::Meters;
 use super::peers::Members;
 use super::process::Process;
+use super::rounds::{Gate, Rounds};
 use super::status::Told;
 use super::suspension::{self, Suspended, Trouble};
 use super::timers;
@@ -94,6 +95,7 @@ impl<R, I> Reply<R, I> {
 /// All parts of a running node.
 pub(super) struct Run<A: Module, O> {
     pub process: Process<A>,
+    pub rounds: Rounds<A>,
     /// The largest number of steps in a batch, which may have one more.
     pub limit: usize,
     pub inbox: Inbox<A::Wire>,
@@ -145,7 +147,7 @@ enum Woken<A: Module> {
     /// A message has arrived.
     Inbound,
     Ask(Ask<A::Request, A::Indication>),
-    /// A timer, a choice or a deferred message is due, or the transport may have room again.
+    /// A timer, a choice, a round or a deferred message is due, or the transport may have room again.
     Due,
     Stop,
 }
@@ -191,14 +193,16 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
     async fn go_on(&mut self) -> Result<(), Error> {
         // The start of the process was its first step.
         self.commit().await?;
-        let mut busy_batches = 0;
+        let mut busy_batches = 0_u8;
         loop {
             let woken = self.wait().await?;
             if matches!(woken, Woken::Stop) {
                 return Ok(());
             }
-            if busy_batches > 0 {
-                busy_batches -= 1;
+            // The calls that have waited for the gate must not miss the next save.
+            let expects_request = self.rounds.expects_request() && !matches!(woken, Woken::Ask(_));
+            if busy_batches > 0 || expects_request {
+                busy_batches = busy_batches.saturating_sub(1);
                 burst::gather(|| self.requests.len() + self.inbox.len()).await;
             }
             let started = Instant::now();
@@ -221,11 +225,11 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         if self.indications.is_full() && self.stall().await {
             return Ok(Woken::Stop);
         }
-        // The choices that did not fit into the batch before.
-        if !self.process.core.choices().is_empty() {
+        // The choices that did not fit into the batch before, or the proposals that were held.
+        if !self.process.core.choices().is_empty() || self.rounds.is_due() {
             return Ok(if *self.stop.borrow() { Woken::Stop } else { Woken::Due });
         }
-        let deadline = self.process.deadline();
+        let deadline = self.process.deadline().into_iter().chain(self.rounds.deadline()).min();
         let is_congested = self.counters.is_congested();
         tokio::select! {
             biased;
@@ -255,7 +259,8 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
     }
 
     /// Handles the wakeup event and all other pending ones, up to the batch limit. Timers, requests and messages take
-    /// turns, so that none starves the others.
+    /// turns, so that none starves the others. The proposals of a [round](super::rounds) come last, because the outputs
+    /// of later steps would wait for its save.
     fn handle(&mut self, woken: Woken<A>, now: Instant) -> Result<(), Error> {
         if self.members.has_changed().unwrap_or(false) {
             self.present = self.members.borrow_and_update().clone();
@@ -266,12 +271,12 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         self.calls.keeps_abandoned = !self.indications.is_open();
         let takes_requests = !self.counters.is_congested();
         match woken {
-            Woken::Inbound => self.next_message().map_or(Ok(()), |letter| self.letter(letter))?,
-            Woken::Ask(ask) => self.ask(ask)?,
+            Woken::Inbound => self.next_message().map_or(Ok(()), |letter| self.take_message(letter))?,
+            Woken::Ask(ask) => self.take_request(ask)?,
             Woken::Due | Woken::Stop => {}
         }
         let mut idle = false;
-        while !idle && self.process.batch.steps() < self.limit {
+        while !idle && self.process.batch.steps() + self.rounds.held() < self.limit {
             self.process.choose(self.limit)?;
             idle = !self.process.fire(now)?;
             if takes_requests
@@ -279,15 +284,35 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
                 && let Ok(ask) = self.requests.try_recv()
             {
                 self.process.choose(self.limit)?;
-                self.ask(ask)?;
+                self.take_request(ask)?;
                 idle = false;
             }
             if let Some(letter) = self.next_message() {
                 self.process.choose(self.limit)?;
-                self.letter(letter)?;
+                self.take_message(letter)?;
                 idle = false;
             }
         }
+        Ok(self.propose()?)
+    }
+
+    fn take_message(&mut self, letter: Inbound<A::Wire>) -> Result<(), Misuse> {
+        self.rounds.hold_message(letter).map_or(Ok(()), |letter| self.letter(letter))
+    }
+
+    fn take_request(&mut self, ask: Ask<A::Request, A::Indication>) -> Result<(), Misuse> {
+        self.requested += ask.size;
+        self.rounds.hold_request(ask).map_or(Ok(()), |ask| self.ask(ask))
+    }
+
+    /// Handles the held proposals as one step, if their round may begin.
+    fn propose(&mut self) -> Result<(), Misuse> {
+        let Some(held) = self.rounds.begin(self.limit) else { return Ok(()) };
+        self.process.begin_round();
+        // A request may end with reads, whose messages cannot leave early and would hold back those after them.
+        held.forwarded.into_iter().try_for_each(|letter| self.letter(letter))?;
+        held.own.into_iter().try_for_each(|ask| self.ask(ask))?;
+        self.process.end_round();
         Ok(())
     }
 
@@ -313,7 +338,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
 
     /// Handles a request, unless its caller has stopped waiting.
     fn ask(&mut self, ask: Ask<A::Request, A::Indication>) -> Result<(), Misuse> {
-        let Ask { request, size, reply } = ask;
+        let Ask { request, reply, .. } = ask;
         if reply.is_closed() {
             return Ok(());
         }
@@ -322,7 +347,6 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             return Ok(());
         }
         self.meters.requests.increment(1);
-        self.requested += size;
         match reply {
             Reply::Durable(reply) => self.acknowledgements.push(reply),
             Reply::Answer(matcher, answer) => {
@@ -345,8 +369,10 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         if let Some(tape) = &mut recording {
             tape.commit();
         }
+        let mut save_duration = None;
         if saves || recording.is_some() {
             let started = Instant::now();
+            self.rounds.before_save();
             if recording.is_none() {
                 self.release(Moment::BeforeSave);
             }
@@ -355,12 +381,14 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             self.process.batch = batch;
             self.process.tape = recorded.or(self.process.tape.take());
             if saves {
-                self.meters.commit.record(started.elapsed().as_secs_f64());
+                let duration = *save_duration.insert(started.elapsed());
+                self.meters.commit.record(duration.as_secs_f64());
                 self.told.commits.fetch_add(1, Relaxed);
                 self.process.is_durable();
             }
         }
         self.process.show();
+        self.rounds.after_batch(self.process.core.state(), save_duration);
         tracing::trace!("releases");
         self.release(Moment::Durable);
         if let Some(error) = self.process.recovery.failure() {
@@ -381,11 +409,11 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
 
     /// Waits until the work is durable. While it cannot be saved, requests are refused, and the node can be stopped.
     async fn durable(&mut self, work: Work<A>) -> Result<Work<A>, Error> {
-        let Run { committer, trouble, requests, stop, meters, .. } = self;
+        let Run { committer, trouble, requests, rounds, stop, meters, .. } = self;
         tokio::select! {
             biased;
             outcome = committer.commit(work) => outcome,
-            error = refuse(trouble, requests, stop, meters) => Err(error),
+            error = refuse(trouble, requests, rounds.gate(), stop, meters) => Err(error),
         }
     }
 
@@ -468,6 +496,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
 async fn refuse<R, I>(
     trouble: &mut watch::Receiver<Trouble>,
     requests: &mut mpsc::Receiver<Ask<R, I>>,
+    gate: &Gate,
     stop: &mut watch::Receiver<bool>,
     meters: &Meters,
 ) -> Error {
@@ -475,6 +504,8 @@ async fn refuse<R, I>(
     loop {
         let cause = suspension::failing(trouble).await;
         let _ = suspended.get_or_insert_with(|| Suspended::new(meters, &cause));
+        // The calls that wait for the gate are to be refused too.
+        gate.open();
         tokio::select! {
             biased;
             () = stopped(stop) => return Error::Store(cause),

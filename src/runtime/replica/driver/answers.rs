@@ -32,6 +32,7 @@ impl<O: Send + 'static> Driver<O> {
     fn requeue(&mut self, place: u64, call: Call<O>) {
         call.claim.release();
         self.queue.insert(place, call);
+        self.first_read = self.first_read.min(place);
         self.is_paused = true;
     }
 

@@ -38,7 +38,7 @@ use crate::runtime::{Handle, burst, env, node};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, VecDeque};
 use std::future;
-use std::pin::Pin;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -69,6 +69,9 @@ pub(crate) struct Driver<O> {
     /// The calls that wait to be submitted, by their place in the order of arrival.
     queue: BTreeMap<u64, Call<O>>,
     arrivals: u64,
+    /// The place before which the queue has no reads.
+    first_read: u64,
+    round: Round,
     /// The replica's own next command.
     own_command: Option<Command>,
     notes: VecDeque<(Id, Note)>,
@@ -99,6 +102,15 @@ pub(crate) struct Driver<O> {
     is_missing_time: bool,
 }
 
+/// The node's next round, as the proposals in the queue see it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Round {
+    NotAwaited,
+    Awaited,
+    /// The proposals may be submitted even if the node has gone on meanwhile, so that they never starve.
+    Due,
+}
+
 /// A request that is not durable yet. Its output has the number of the first call in it.
 type Submission = Pin<Box<dyn Future<Output = (u64, Result<(), node::Error>)> + Send>>;
 
@@ -124,6 +136,8 @@ impl<O: Send + 'static> Driver<O> {
             senders,
             queue: BTreeMap::new(),
             arrivals: 0,
+            first_read: 0,
+            round: Round::NotAwaited,
             own_command: None,
             notes: VecDeque::new(),
             requests: Requests::new(),
@@ -164,8 +178,10 @@ impl<O: Send + 'static> Driver<O> {
 
     async fn serve(&mut self, inputs: &mut mpsc::UnboundedReceiver<Input<O>>) -> Error {
         let shared = self.shared.clone();
-        let mut indications = self.node.indications();
+        let node = self.node.clone();
+        let mut indications = node.indications();
         let mut submission = None::<Submission>;
+        let mut next_round = pin!(node.next_round());
         let mut batch = Vec::new();
         let mut view = shared.view.clone();
         let mut members = shared.members.subscribe();
@@ -209,11 +225,16 @@ impl<O: Send + 'static> Driver<O> {
                         Err(error) => return error.into(),
                     }
                 }
+                () = &mut next_round, if self.round == Round::Awaited => {
+                    next_round.set(node.next_round());
+                    self.round = Round::Due;
+                    self.drain();
+                }
                 count = inputs.recv_many(&mut batch, INPUTS.get()) => {
                     if count == 0 {
                         return node::Error::ShutDown.into();
                     }
-                    if submission.is_none() && batch.iter().any(Input::is_proposal) {
+                    if submission.is_none() && node.takes_proposals() && batch.iter().any(Input::is_proposal) {
                         burst::gather(|| inputs.len()).await;
                         batch.extend((count..INPUTS.get()).map_while(|_| inputs.try_recv().ok()));
                     }

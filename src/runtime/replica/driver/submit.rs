@@ -1,7 +1,7 @@
 //! Chooses the next request to the node.
 
 use super::pending::{Pending, Purpose};
-use super::{Driver, Submission};
+use super::{Driver, Round, Submission};
 use crate::consensus::raft;
 use crate::runtime::Encoding;
 use crate::runtime::env::lock;
@@ -10,7 +10,7 @@ use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::actor::Request;
 use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::log::engine::{View, WINDOW};
-use crate::runtime::replica::shared::call::Action;
+use crate::runtime::replica::shared::call::{Action, Call};
 use std::sync::LazyLock;
 
 type Batch = Vec<raft::Request<Command>>;
@@ -64,6 +64,15 @@ impl<O: Send + 'static> Driver<O> {
             }
             return batch;
         }
+        if !self.may_propose() {
+            if !self.deployment.holds_calls(&self.shared) {
+                self.add_reads(&mut batch);
+            }
+            if self.own_command.is_some() || !self.queue.is_empty() {
+                self.round = Round::Awaited;
+            }
+            return batch;
+        }
         if !self.requests.has(Purpose::OwnCommand)
             && self.requests.in_window() < WINDOW.get()
             && let Some(command) = self.own_command.take()
@@ -77,39 +86,84 @@ impl<O: Send + 'static> Driver<O> {
         batch
     }
 
-    /// Moves calls from the queue to the batch, in the order of their arrival.
+    /// Returns whether the next request may have proposals, which uses up a round that is due.
+    fn may_propose(&mut self) -> bool {
+        match self.round {
+            Round::NotAwaited => self.node.takes_proposals(),
+            Round::Awaited => false,
+            Round::Due => {
+                self.round = Round::NotAwaited;
+                true
+            }
+        }
+    }
+
+    /// Moves calls from the queue to the batch, in the order of their arrival. The reads then follow the proposals,
+    /// whose messages could not leave early behind theirs.
     fn add_calls(&mut self, batch: &mut Batch) {
         if self.queue.is_empty() {
             return;
         }
         let needs_postcard = self.shared.members.encoding() == Encoding::Postcard;
-        let passed = if self.deployment.program.other_builds.is_empty() { u64::MAX } else { self.prober.passed };
-        let mut room = WINDOW.get().saturating_sub(self.requests.in_window());
-        let mut bytes = 0;
+        let passed = self.last_passed();
         let stamp = self.stamp();
+        let mut reads = Vec::new();
+        let mut bytes = 0;
         self.is_missing_time = false;
         while let Some(mut entry) = self.queue.first_entry().filter(|entry| *entry.key() <= passed) {
             let weight = entry.get().action.weight();
-            if bytes > 0 && bytes + weight > self.shared.limits.batch() || room == 0 {
+            let is_window_full = self.requests.in_window() + reads.len() >= WINDOW.get();
+            if bytes > 0 && bytes + weight > self.shared.limits.batch() || is_window_full {
                 break;
             }
             if !stamp.put_on(&mut entry.get_mut().action) {
-                return self.on_missing_time();
+                self.on_missing_time();
+                break;
             }
             let (place, mut call) = entry.remove_entry();
             if needs_postcard && let Err(error) = call.action.convert_to_postcard(&self.shared.upgrades) {
                 call.answer(Err(Error::Invalid(format!("cannot encode the command: {error}"))));
-                continue;
+            } else if call.action.is_read() {
+                reads.push((place, call));
+            } else if self.add_call(batch, place, call) {
+                bytes += weight;
             }
-            // A caller that has given up has reported that its command is not applied.
-            if call.reply.is_closed() || !call.claim.take() {
-                continue;
-            }
-            append(batch, self.requests.next_number(), &call.action);
-            self.requests.add(Pending::Call { place, call });
-            room -= 1;
-            bytes += weight;
         }
+        for (place, call) in reads {
+            self.add_call(batch, place, call);
+        }
+    }
+
+    /// Moves only reads to the batch. They need no round, and would not see the proposals that they overtake anyway:
+    /// a read waits only for what is committed.
+    fn add_reads(&mut self, batch: &mut Batch) {
+        let passed = self.last_passed();
+        while self.requests.in_window() < WINDOW.get()
+            && let Some((&place, call)) = self.queue.range(self.first_read..).next()
+            && place <= passed
+        {
+            self.first_read = place + 1;
+            if call.action.is_read()
+                && let Some(call) = self.queue.remove(&place)
+            {
+                self.add_call(batch, place, call);
+            }
+        }
+    }
+
+    /// Returns `false` if the caller has given up. It has then reported that its command is not applied.
+    fn add_call(&mut self, batch: &mut Batch, place: u64, call: Call<O>) -> bool {
+        if call.reply.is_closed() || !call.claim.take() {
+            return false;
+        }
+        append(batch, self.requests.next_number(), &call.action);
+        self.requests.add(Pending::Call { place, call });
+        true
+    }
+
+    /// Returns the last place in the queue whose call needs no further probe.
+    fn last_passed(&self) -> u64 {
+        if self.deployment.program.other_builds.is_empty() { u64::MAX } else { self.prober.passed }
     }
 
     fn next_configuration(&mut self, view: &View) -> Option<raft::Configuration> {

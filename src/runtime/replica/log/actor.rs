@@ -26,6 +26,7 @@ use crate::consensus::replicated_log::Durable;
 use crate::event::{Emit, Event, Module};
 use crate::quorum::ProcessSet;
 use crate::runtime::env::invariant;
+use crate::runtime::node::RoundRules;
 use crate::runtime::replica::members::reuse::Generations;
 use crate::runtime::replica::members::roster::Roster;
 use crate::runtime::replica::versions::probe::Probe;
@@ -221,6 +222,18 @@ impl<E: Consensus> Actor for Wrapper<E> {
 }
 
 impl<E: Consensus> Wrapper<E> {
+    /// Returns the engine's rules for the wrapper's requests, messages and states.
+    pub fn round_rules() -> RoundRules<Self> {
+        RoundRules {
+            is_proposal: |request| match request {
+                Request::Engine(requests) => requests.iter().any(E::round_rules().is_proposal),
+                _ => false,
+            },
+            is_forwarded_proposal: |message| message.body.engine().is_some_and(E::round_rules().is_forwarded_proposal),
+            awaits_quorum: |state| state.engine.as_ref().is_some_and(E::round_rules().awaits_quorum),
+        }
+    }
+
     fn receive_fenced(
         &self,
         id: Id,

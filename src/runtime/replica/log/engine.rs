@@ -12,6 +12,7 @@ use crate::event::Module;
 use crate::patch::Patch;
 use crate::quorum::{Majority, ProcessSet};
 use crate::runtime::env::Tunable;
+use crate::runtime::node::RoundRules;
 use crate::runtime::replica::limits::Limits;
 use crate::runtime::replica::members::reuse::Generations;
 use crate::runtime::replica::members::roster::Roster;
@@ -120,6 +121,7 @@ pub(crate) trait Consensus:
     /// Lets the fence search the entries that are not applied, if the members can change.
     fn search_assignments(_state: &Self::State, _fence: &mut Fence) {}
     fn load(message: &Self::Wire) -> Load<'_>;
+    fn round_rules() -> RoundRules<Self>;
     fn may_precede_save(durable: Option<&Self::Storage>, message: &Self::Wire) -> bool;
 }
 
@@ -231,6 +233,11 @@ impl Consensus for Raft<StandIn> {
     }
 
     #[inline]
+    fn round_rules() -> RoundRules<Self> {
+        RoundRules::raft()
+    }
+
+    #[inline]
     fn may_precede_save(durable: Option<&Self::Storage>, message: &Self::Wire) -> bool {
         Raft::<StandIn>::may_precede_save(durable, message)
     }
@@ -303,6 +310,11 @@ impl Consensus for MultiPaxos<StandIn, Majority> {
             multi_paxos::Body::Propose(..) => Load::Proposals,
             _ => Load::Nothing,
         }
+    }
+
+    #[inline]
+    fn round_rules() -> RoundRules<Self> {
+        RoundRules::multi_paxos()
     }
 
     #[inline]

@@ -218,6 +218,7 @@ fn builder<E: Consensus>(
         .sending_early(|durable, message: &Wire<E::Wire>| {
             message.body.engine().is_some_and(|message| E::may_precede_save(durable, message))
         })
+        .in_rounds(Wrapper::round_rules())
         .checking_promises(promises::check::<E>)
         .observe_state(move |state: &State<E::State, E::Wire>| {
             let (Some(engine), mut figures) = (&state.engine, lock(&figures)) else { return };
