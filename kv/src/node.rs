@@ -81,6 +81,10 @@ impl<K: Backend> Member<K> {
             Some(may_precede_save) => node.sending_early(may_precede_save),
             None => node,
         };
+        let node = match K::round_rules() {
+            Some(rules) => node.in_rounds(rules),
+            None => node,
+        };
         let node = node.start().await.map_err(refusal)?;
         tokio::spawn(hung::withdraw_while_suspended(node.clone(), withdraw));
         tokio::spawn(integrity.clone().compare(standing.clone()));

@@ -7,6 +7,7 @@
 //! unknown, unless it has an idempotency key and the client retries it.
 
 use super::membership::{is_gone, objection_to_move, objection_to_removal};
+use super::proposer::{Proposer, Response};
 use super::quorum::{LOOK_AGAIN, NO_MAJORITY, Reach, unhindered};
 use super::reconciler::MembershipTask;
 use super::{
@@ -23,6 +24,7 @@ use synod::consensus::raft::{Indication, Request, StateMachine};
 use synod::event::Module;
 use synod::patch::Patch;
 use synod::quorum::ProcessSet;
+use synod::runtime::node::RoundRules;
 use synod::runtime::transport::Counters;
 use synod::runtime::{Handle, Runnable, node};
 use synod::service::key_value::keyspace::{Action, Keyspace, Reply};
@@ -48,6 +50,8 @@ pub trait Consensus:
         None
     }
 
+    fn round_rules() -> RoundRules<Self>;
+
     fn standing_in(state: &Self::State) -> Standing;
 }
 
@@ -55,13 +59,14 @@ pub trait Consensus:
 pub struct Log<A: Consensus> {
     consensus: PhantomData<fn() -> A>,
     node: Handle<Request<Action>, Indication<Reply>>,
+    proposer: Proposer,
     standing: watch::Receiver<Standing>,
     reach: Reach,
     members: Arc<Members>,
     /// The number of requests submitted to the node.
     requests: Arc<AtomicU64>,
-    /// The number of pending client requests.
-    waiting: AtomicUsize,
+    /// The number of pending reads of clients.
+    reads: AtomicUsize,
     /// Whether the node has caught up with the leader.
     is_current: Arc<AtomicBool>,
     room: Arc<Semaphore>,
@@ -81,9 +86,6 @@ const SETTLING: Duration = Duration::from_secs(5);
 /// How long a running node may take to connect, with the transport's default backoff.
 const RECONNECTION: Duration = Duration::from_secs(3);
 
-/// The capacity that a command holds until it is answered.
-type Room = OwnedSemaphorePermit;
-
 /// How long a leader waits for the leadership transfer at shutdown.
 const HANDOVER: Duration = Duration::from_secs(1);
 
@@ -100,6 +102,10 @@ impl<A: Consensus> Backend for Log<A> {
 
     fn early() -> Option<Box<MayPrecedeSave<A>>> {
         A::early()
+    }
+
+    fn round_rules() -> Option<RoundRules<A>> {
+        Some(A::round_rules())
     }
 
     fn standing_in(state: &A::State) -> Standing {
@@ -127,19 +133,19 @@ impl<A: Consensus> Backend for Log<A> {
         let countdowns = members.directory().join(clock::FILE);
         tokio::spawn(clock::run(node.clone(), standing.clone(), requests.clone(), countdowns));
         tokio::spawn(versions::advance(node.clone(), standing.clone(), requests.clone()));
-        let (waiting, started) = (AtomicUsize::new(0), Instant::now());
         Log {
             consensus: PhantomData,
+            proposer: Proposer::start(node.clone(), requests.clone()),
             node,
             standing,
             reach,
             members,
             requests,
-            waiting,
+            reads: AtomicUsize::new(0),
             is_current,
             room,
             timeout,
-            started,
+            started: Instant::now(),
         }
     }
 
@@ -258,22 +264,16 @@ impl<A: Consensus> Backend for Log<A> {
     }
 
     fn pending(&self) -> usize {
-        self.waiting.load(Relaxed)
+        self.reads.load(Relaxed) + self.proposer.pending()
     }
 }
 
 impl<A: Consensus> Log<A> {
-    /// Submits a request to the node. A write holds its capacity until it is answered, even if the client has
-    /// disconnected, so it runs in a separate task.
-    async fn ask(self: Arc<Self>, action: Action, room: Room) -> (Result<Indication<Reply>, node::Error>, Room) {
+    async fn read(&self, query: Action, room: OwnedSemaphorePermit) -> Response {
         let number = self.requests.fetch_add(1, Relaxed);
-        let request = match action.changes_nothing() {
-            true => Request::Read { number, query: action },
-            false => Request::Propose { number, command: action },
-        };
-        self.waiting.fetch_add(1, Relaxed);
-        let _pending = Pending(&self.waiting);
-        (self.node.call_numbered(request, number, number_of).await, room)
+        self.reads.fetch_add(1, Relaxed);
+        let _pending = Pending(&self.reads);
+        (self.node.call_numbered(Request::Read { number, query }, number, number_of).await, room)
     }
 
     async fn have_done(self: &Arc<Self>, action: Action, deadline: Instant) -> Result<Reply, Failure> {
@@ -290,10 +290,11 @@ impl<A: Consensus> Log<A> {
         };
         loop {
             unhindered(|| self.obstacle(), deadline).await.map_err(Failure::NothingDone)?;
-            let asked = self.clone().ask(action.clone(), room);
-            let (answered, late) = match action.changes_nothing() {
-                true => (timeout_at(deadline, asked).await.ok(), Failure::NothingDone(LATE)),
-                false => (timeout_at(deadline, tokio::spawn(asked)).await.ok().and_then(Result::ok), Failure::Unknown),
+            let (answered, late) = if action.changes_nothing() {
+                (timeout_at(deadline, self.read(action.clone(), room)).await.ok(), Failure::NothingDone(LATE))
+            } else {
+                let response = self.proposer.propose(action.clone(), room);
+                (timeout_at(deadline, response).await.ok().and_then(Result::ok), Failure::Unknown)
             };
             let Some((answer, back)) = answered else { return Err(late) };
             room = back;

@@ -6,6 +6,7 @@ mod lag;
 mod log;
 mod membership;
 mod paxos;
+mod proposer;
 mod quorum;
 mod raft;
 mod readers;
@@ -27,6 +28,7 @@ use synod::consensus::raft::Configuration;
 use synod::event::Data;
 use synod::patch::Patch;
 use synod::quorum::ProcessSet;
+use synod::runtime::node::RoundRules;
 use synod::runtime::transport::Counters;
 use synod::runtime::{Handle, Runnable};
 use synod::service::key_value::keyspace::{Action, Keyspace, Reply};
@@ -110,6 +112,11 @@ pub trait Backend: Send + Sync + 'static {
 
     /// Returns which messages may be sent before their step is durable, if any.
     fn early() -> Option<Box<MayPrecedeSave<Self::Actor>>> {
+        None
+    }
+
+    /// Returns the rules by which the node batches proposals, if it replicates a log.
+    fn round_rules() -> Option<RoundRules<Self::Actor>> {
         None
     }
 

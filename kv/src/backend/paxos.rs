@@ -4,6 +4,7 @@ use super::log::Consensus;
 use super::readers::Readers;
 use super::{Engine, Replicated, Standing};
 use synod::consensus::multi_paxos::{Role, State};
+use synod::runtime::node::RoundRules;
 use synod::service::key_value::keyspace::Keyspace;
 use synod::service::key_value::{PaxosServer, paxos_server_with_history};
 
@@ -13,6 +14,10 @@ impl Consensus for PaxosServer {
 
     fn actor(founders: usize, history: u64) -> PaxosServer {
         paxos_server_with_history(founders, history)
+    }
+
+    fn round_rules() -> RoundRules<PaxosServer> {
+        RoundRules::multi_paxos()
     }
 
     fn standing_in(state: &State<Keyspace>) -> Standing {

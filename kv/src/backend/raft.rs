@@ -3,6 +3,7 @@
 use super::log::Consensus;
 use super::{Engine, Replicated, Standing, readers};
 use synod::consensus::raft::{Flow, Role, StateOf};
+use synod::runtime::node::RoundRules;
 use synod::service::key_value::keyspace::Keyspace;
 use synod::service::key_value::{KeyspaceServer, keyspace_server_with_history};
 use synod::step::MayPrecedeSave;
@@ -17,6 +18,10 @@ impl Consensus for KeyspaceServer {
 
     fn early() -> Option<Box<MayPrecedeSave<KeyspaceServer>>> {
         Some(Box::new(KeyspaceServer::may_precede_save))
+    }
+
+    fn round_rules() -> RoundRules<KeyspaceServer> {
+        RoundRules::raft()
     }
 
     fn standing_in(state: &StateOf<Keyspace>) -> Standing {
