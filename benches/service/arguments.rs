@@ -1,11 +1,11 @@
 //! The command line.
 
 use crate::Error;
-use crate::meters;
 use crate::side::{Program, Side};
 use std::num::{NonZeroU64, NonZeroUsize};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
+use synod_service_bench::machine;
 
 /// Benchmarks the Synod key-value store against etcd: puts and linearizable gets, three nodes on loopback.
 #[derive(Debug, clap::Parser)]
@@ -16,6 +16,7 @@ Examples:
   service-bench --only synod --connections 16    Synod only
   service-bench --keys 60000 --value 5000 --connections 16 --seconds 60
                                                  maximum latency with 300 MB stored
+  service-bench --sync-ms 80 --connections 64    the number of syncs that a request waits for in a row
   service-bench --engine abd                     Synod with the leaderless ABD engine
 
 etcd must be installed: Debian has it as etcd-server. Without it, only Synod is measured.")]
@@ -38,6 +39,9 @@ pub struct Arguments {
     /// Replication engine of the Synod store
     #[arg(long, value_name = "ENGINE", default_value = "raft", value_parser = ["raft", "abd"])]
     pub engine: String,
+    /// Delay each sync by this many milliseconds, and also report the median latency in syncs; needs strace
+    #[arg(long, value_name = "MS", value_parser = clap::value_parser!(u64).range(1..=400))]
+    pub sync_ms: Option<u64>,
     /// Measure only this side
     #[arg(long, value_name = "SIDE")]
     only: Option<Side>,
@@ -103,7 +107,7 @@ impl Arguments {
     pub fn summary(&self, directory: &Path) -> Result<String, Error> {
         let Arguments { seconds, rounds, keys, value, engine, .. } = self;
         let medium =
-            if meters::is_in_memory(directory)? { "in MEMORY, where syncing costs nothing:" } else { "on disk:" };
+            if machine::is_in_memory(directory)? { "in MEMORY, where syncing costs nothing:" } else { "on disk:" };
         let cores = std::thread::available_parallelism()?;
         let directory = directory.display();
         Ok(format!(

@@ -1,6 +1,7 @@
 //! A three-node cluster of one side on loopback, with its data in a temporary directory.
 
 use crate::Error;
+use crate::arguments::Arguments;
 use crate::client::Connection;
 use crate::meters::{self, Spent};
 use crate::process::Process;
@@ -8,10 +9,11 @@ use crate::session::Endpoint;
 use crate::side::{Program, Side};
 use hyper::StatusCode;
 use std::fs;
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
+use synod_service_bench::machine;
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 
@@ -31,13 +33,18 @@ pub struct Cluster {
 
 impl Cluster {
     /// Starts a cluster, and waits until every node is healthy.
-    pub async fn start(Program { side, file, .. }: &Program, engine: &str, data: &Path) -> Result<Self, Error> {
+    pub async fn start(
+        Program { side, file, .. }: &Program,
+        arguments: &Arguments,
+        data: &Path,
+    ) -> Result<Self, Error> {
+        let engine = arguments.engine.as_str();
         let directory = tempfile::Builder::new().prefix("service-bench-").tempdir_in(data)?;
-        let ports = free_ports(2 * NODES)?;
+        let ports = machine::free_ports(2 * NODES)?;
         let (clients, peers) = ports.split_at(NODES);
         let mut nodes = Vec::new();
         for id in 0..NODES {
-            let mut command = Command::new(file);
+            let mut command = machine::command(file, arguments.sync_ms)?;
             match side {
                 Side::Synod => synod(&mut command, (file, engine), directory.path(), (clients, peers), id)?,
                 Side::Etcd => etcd(&mut command, directory.path(), (clients, peers), id),
@@ -78,8 +85,8 @@ impl Cluster {
         let mut spent = Spent::default();
         for (node, address) in self.nodes.iter().zip(&self.addresses) {
             spent.syncs += meters::syncs(self.side, *address).await?;
-            spent.processor += meters::processor_time(node.id())?;
-            spent.memory = spent.memory.max(meters::memory(node.id())?);
+            spent.processor += machine::processor_time(node.id())?;
+            spent.memory = spent.memory.max(machine::memory(node.id())?);
         }
         Ok(spent)
     }
@@ -129,11 +136,4 @@ fn etcd(command: &mut Command, directory: &Path, (clients, peers): (&[SocketAddr
     command.args(["--listen-client-urls", &client, "--advertise-client-urls", &client]);
     command.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer]);
     command.args(["--initial-cluster", &members.join(","), "--initial-cluster-state", "new"]);
-}
-
-/// Returns `count` unused loopback addresses.
-fn free_ports(count: usize) -> Result<Vec<SocketAddr>, Error> {
-    // All listeners stay open until every port is known, so the ports are distinct.
-    let held: Result<Vec<_>, _> = (0..count).map(|_| TcpListener::bind((Ipv4Addr::LOCALHOST, 0))).collect();
-    Ok(held?.iter().map(TcpListener::local_addr).collect::<Result<_, _>>()?)
 }

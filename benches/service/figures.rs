@@ -2,7 +2,7 @@
 
 use crate::load::Load;
 use crate::meters::Spent;
-use std::time::Duration;
+use synod_service_bench::statistics::{self, quantile};
 
 /// The results of running one load against a cluster.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -42,20 +42,9 @@ impl Figures {
     }
 }
 
-/// Returns the nearest-rank quantile `share` (0 to 1) of `sorted`, or zero if it is empty.
-fn quantile(sorted: &[Duration], share: f64) -> Duration {
-    let place = (sorted.len() as f64 * share).ceil() as usize;
-    sorted.get(place.saturating_sub(1)).copied().unwrap_or_default()
-}
-
 /// Combines rounds: the maximum of `longest` and `memory`, the sum of `errors`, and the median of every other figure.
 pub fn median(rounds: &[Figures]) -> Figures {
-    let of = |figure: fn(&Figures) -> f64| {
-        let mut values: Vec<f64> = rounds.iter().map(figure).collect();
-        values.sort_by(f64::total_cmp);
-        let middle = values.len() / 2;
-        if values.len().is_multiple_of(2) { (values[middle - 1] + values[middle]) / 2.0 } else { values[middle] }
-    };
+    let of = |figure: fn(&Figures) -> f64| statistics::median(rounds.iter().map(figure));
     let most = |figure: fn(&Figures) -> f64| rounds.iter().map(figure).fold(0.0, f64::max);
     Figures {
         rate: of(|figures| figures.rate),
@@ -72,6 +61,7 @@ pub fn median(rounds: &[Figures]) -> Figures {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::time::Duration;
 
     #[test]
     fn quantiles_are_values_that_occurred() {

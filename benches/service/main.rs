@@ -5,6 +5,8 @@
 //! cargo run --release -p synod-service-bench
 //! # The table in docs/assurance/performance.md.
 //! cargo run --release -p synod-service-bench -- --seconds 3 --rounds 3 --connections 1,16,64,256
+//! # With slow syncs, as on a network volume.
+//! cargo run --release -p synod-service-bench -- --sync-ms 80 --keys 100 --connections 1,16,64
 //! # The slowest response with 300 MB stored.
 //! cargo run --release -p synod-service-bench -- --keys 60000 --value 5000 --connections 16 --seconds 20
 //! ```
@@ -39,10 +41,9 @@ use load::{Load, Plan};
 use side::{Operation, Side};
 use std::collections::BTreeMap;
 use std::process::ExitCode;
+use synod_service_bench::{Error, machine};
 use tokio::signal::ctrl_c;
 use tokio::signal::unix::{SignalKind, signal};
-
-type Error = Box<dyn std::error::Error + Send + Sync>;
 
 /// Identifies a row of the result table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -89,8 +90,8 @@ async fn measure(arguments: &Arguments) -> Result<(), Error> {
     let mut cells: BTreeMap<Cell, Vec<Figures>> = BTreeMap::new();
     for round in 0..arguments.rounds.get() {
         for program in &programs {
-            println!("round {}, {}, load {}", round + 1, program.says, meters::machine_load());
-            let cluster = Cluster::start(program, &arguments.engine, &directory).await?;
+            println!("round {}, {}, load {}", round + 1, program.says, machine::load());
+            let cluster = Cluster::start(program, arguments, &directory).await?;
             for (cell, figures) in on(&cluster, arguments, round).await? {
                 println!("{}", table::line(&cell, &figures, None));
                 cells.entry(cell).or_default().push(figures);
@@ -100,6 +101,9 @@ async fn measure(arguments: &Arguments) -> Result<(), Error> {
     }
     let medians = cells.into_iter().map(|(cell, rounds)| (cell, median(&rounds))).collect();
     print!("{}", table::whole(&medians));
+    if let Some(sync_ms) = arguments.sync_ms {
+        print!("{}", table::in_syncs(&medians, sync_ms));
+    }
     Ok(())
 }
 

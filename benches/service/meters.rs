@@ -1,15 +1,11 @@
-//! The nodes' resource usage, as reported by the nodes and by the operating system.
+//! The nodes' resource usage, and their own count of syncs.
 
 use crate::Error;
 use crate::client::Connection;
 use crate::side::Side;
 use http_body_util::Full;
 use hyper::Request;
-use rustix::fs::{FsWord, statfs};
-use rustix::param::clock_ticks_per_second;
-use std::fs;
 use std::net::SocketAddr;
-use std::path::Path;
 use std::time::Duration;
 
 /// The resource usage of all nodes of a cluster.
@@ -54,45 +50,6 @@ fn metric(text: &str, name: &str) -> Option<f64> {
     text.lines().filter_map(value).reduce(|sum, value| sum + value)
 }
 
-/// Returns the peak resident memory of a process, in megabytes.
-pub fn memory(process: u32) -> Result<f64, Error> {
-    let text = fs::read_to_string(format!("/proc/{process}/status"))?;
-    peak(&text).ok_or_else(|| format!("cannot parse /proc/{process}/status").into())
-}
-
-fn peak(status: &str) -> Option<f64> {
-    let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
-    let kibibytes: f64 = line.trim().strip_suffix(" kB")?.parse().ok()?;
-    Some(kibibytes * 1024.0 / 1e6)
-}
-
-/// Returns the CPU time of a process, summed over its threads.
-pub fn processor_time(process: u32) -> Result<Duration, Error> {
-    let text = fs::read_to_string(format!("/proc/{process}/stat"))?;
-    processor_ticks(&text)
-        .map(|ticks| Duration::from_secs_f64(ticks as f64 / clock_ticks_per_second() as f64))
-        .ok_or_else(|| format!("cannot parse /proc/{process}/stat").into())
-}
-
-/// Returns `utime + stime`, fields 14 and 15. Field 2, the command name in parentheses, may contain any character.
-fn processor_ticks(stat: &str) -> Option<u64> {
-    let fields: Vec<&str> = stat.rsplit_once(") ")?.1.split(' ').collect();
-    Some(fields.get(11)?.parse::<u64>().ok()? + fields.get(12)?.parse::<u64>().ok()?)
-}
-
-/// Returns the one-minute load average.
-pub fn machine_load() -> String {
-    let text = fs::read_to_string("/proc/loadavg").unwrap_or_default();
-    text.split(' ').next().unwrap_or_default().to_string()
-}
-
-/// Returns `true` if the directory is on tmpfs.
-pub fn is_in_memory(directory: &Path) -> Result<bool, Error> {
-    const TMPFS: FsWord = 0x0102_1994;
-    let there = statfs(directory).map_err(|error| format!("{}: {error}", directory.display()))?;
-    Ok(there.f_type == TMPFS)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -103,18 +60,5 @@ mod tests {
         assert_eq!(metric(text, "commits"), Some(5.5));
         assert_eq!(metric(text, "commits_total"), Some(7.0));
         assert_eq!(metric(text, "other"), None);
-    }
-
-    #[test]
-    fn peak_memory_is_parsed_as_megabytes() {
-        assert_eq!(peak("Name:\tsynod\nVmHWM:\t  125000 kB\nVmRSS:\t   10 kB\n"), Some(128.0));
-        assert_eq!(peak("Name:\tsynod\n"), None);
-    }
-
-    #[test]
-    fn stat_parsing_allows_parentheses_in_the_command_name() {
-        let stat = "12 (a) b) S 1 2 3 4 5 6 7 8 9 10 250 17 0 0";
-        assert_eq!(processor_ticks(stat), Some(267));
-        assert_eq!(processor_ticks("12 (a"), None);
     }
 }

@@ -25,6 +25,15 @@ pub fn whole(cells: &BTreeMap<Cell, Figures>) -> String {
     text + FOOT
 }
 
+/// Formats the median latencies as multiples of the delay of a sync.
+pub fn in_syncs(cells: &BTreeMap<Cell, Figures>, sync_ms: u64) -> String {
+    let mut text = String::from("\noperation connections  side     p50 syncs\n");
+    for (Cell { operation, connections, side }, figures) in cells {
+        let _ = writeln!(text, "{operation:<9}{connections:>12}  {side:<7}{:>11.2}", figures.p50 / sync_ms as f64);
+    }
+    text
+}
+
 /// Formats one row. `ratio` is its throughput relative to etcd.
 pub fn line(cell: &Cell, figures: &Figures, ratio: Option<f64>) -> String {
     let Cell { operation, connections, side } = cell;

@@ -1,0 +1,7 @@
+//! What the two benchmarks of this package share: their nodes are processes on this machine.
+
+pub mod machine;
+pub mod statistics;
+
+/// Any error of a benchmark.
+pub type Error = Box<dyn std::error::Error + Send + Sync>;
