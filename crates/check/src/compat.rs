@@ -1,5 +1,6 @@
 //! Former names, which keep released programs compiling.
 
+use crate::check::{Check, Subject};
 use crate::event::{Data, Module};
 use crate::system::{EnvelopeOf, Network, Parts, System};
 use stateright::actor::Id;
@@ -33,6 +34,14 @@ impl<A: Module, H: Data> System<A, H> {
     #[deprecated(note = "renamed to `normalize`")]
     pub fn normalise(self, name: &'static str, function: impl Fn(&mut Parts<A, H>) + Send + Sync + 'static) -> Self {
         self.normalize(name, function)
+    }
+}
+
+impl<S: Subject + ?Sized> Check<'_, S> {
+    /// The former name of [`Self::max_steps`]. Depth counts states, so `max_depth(n + 1)` equals `max_steps(n)`.
+    pub fn max_depth(mut self, depth: usize) -> Self {
+        self.options.max_depth = Some(depth);
+        self
     }
 }
 

@@ -135,7 +135,7 @@ pub fn check<S: Subject>(subject: &S) -> Check<'_, S> {
 #[must_use = "a check does nothing until it is run"]
 pub struct Check<'a, S: Subject + ?Sized> {
     subject: &'a S,
-    options: Options,
+    pub(crate) options: Options,
     scope: Scope,
     /// The parts of a state that properties read, as the user has declared them.
     reads: Vec<(String, Reads)>,
@@ -188,12 +188,6 @@ impl<S: Subject + ?Sized> Check<'_, S> {
     /// ```
     pub fn max_steps(mut self, steps: usize) -> Self {
         self.options = self.options.max_steps(steps);
-        self
-    }
-
-    /// The former name of [`Check::max_steps`]. Depth counts states, so `max_depth(n + 1)` equals `max_steps(n)`.
-    pub fn max_depth(mut self, depth: usize) -> Self {
-        self.options.max_depth = Some(depth);
         self
     }
 
