@@ -10,6 +10,7 @@ use super::hash::{Map, Mix, Set};
 use super::hash_order::creates_hasher;
 use super::refused::refuse;
 use super::source::{NOTHING_SEEN, Part, Source};
+use super::transitions::Transitions;
 use crate::sort::sort_by;
 use crate::system::{Cause, Local, Outcome, Tick};
 use std::hash::{BuildHasher, BuildHasherDefault, Hash};
@@ -51,6 +52,8 @@ pub(super) struct Calls {
 #[derive(Default)]
 struct Log {
     digests: Map<Call, u64>,
+    /// The observer's calls, which may far outnumber the others, have their results here instead of digests.
+    observed: Transitions,
     /// The calls, each after those that have produced its arguments.
     order: Vec<Call>,
     /// The sender and the receiver of each message.
@@ -83,6 +86,25 @@ impl Calls {
         earlier
     }
 
+    /// Returns the result that a call of the observer had before.
+    fn record_observation(&self, history: u32, seen: u32, next: Option<u32>) -> Option<Option<u32>> {
+        let mut log = self.log();
+        let earlier = log.observed.get(history, seen);
+        if earlier.is_none() {
+            log.observed.insert(history, seen, next);
+            log.order.push(Call::Observer { history, seen });
+        }
+        earlier
+    }
+
+    /// Returns how often to repeat a new call.
+    fn repetitions(&self, has_created_hasher: bool) -> usize {
+        if !has_created_hasher {
+            return 1;
+        }
+        REPETITIONS_WITH_HASHER[usize::from(self.with_hasher.fetch_add(1, Ordering::Relaxed) >= THOROUGH_CALLS)]
+    }
+
     /// Returns a result of `call`, or else that result and a different one, if that is still known.
     fn repeat<T>(&self, call: Call, compute: impl Fn() -> T, digest: impl Fn(&T) -> u64) -> Result<T, (T, Option<T>)> {
         let (result, has_created_hasher) = creates_hasher(&compute);
@@ -90,10 +112,7 @@ impl Calls {
         let repetitions = match self.record(call, expected) {
             Some(earlier) if earlier == expected => 0,
             Some(_) => return Err((result, None)),
-            None if !has_created_hasher => 1,
-            None => {
-                REPETITIONS_WITH_HASHER[usize::from(self.with_hasher.fetch_add(1, Ordering::Relaxed) >= THOROUGH_CALLS)]
-            }
+            None => self.repetitions(has_created_hasher),
         };
         match (0..repetitions).map(|_| compute()).find(|other| digest(other) != expected) {
             Some(other) => Err((result, Some(other))),
@@ -195,11 +214,17 @@ fn checked_reaction(source: &dyn Source, id: usize, process: u32, cause: Cause<u
 
 /// Returns the history after some observations. Refuses the system if the observer is not deterministic.
 pub(super) fn observe(source: &dyn Source, history: u32, seen: u32) -> Option<u32> {
-    let call = Call::Observer { history, seen };
-    source.calls().repeat(call, || source.observe(history, seen), digest).unwrap_or_else(|_| {
+    let calls = source.calls();
+    let (next, has_created_hasher) = creates_hasher(|| source.observe(history, seen));
+    let is_repeatable = match calls.record_observation(history, seen, next) {
+        Some(earlier) => earlier == next,
+        None => (0..calls.repetitions(has_created_hasher)).all(|_| source.observes_again(history, seen, next)),
+    };
+    if !is_repeatable {
         let shown = format!("the history: {}", source.shown(Part::History, history));
-        refuse(format!("the observer is not deterministic: {ADVICE}"), shown)
-    })
+        refuse(format!("the observer is not deterministic: {ADVICE}"), shown);
+    }
+    next
 }
 
 /// Refuses a system in which a later pass does not find the steps or the results of the search again.

@@ -14,6 +14,7 @@ use super::hash::Map;
 use super::memo::{Memo, Pairs};
 use super::rows::Word;
 use super::source::{NOTHING_SEEN, Numbers, Source};
+use super::transitions::Transitions;
 use crate::system::{Cause, Cells, Death, Outlook, Sort, Standing, Tick};
 use std::sync::Arc;
 
@@ -32,8 +33,7 @@ pub(super) struct Interned<'s> {
     /// The pairs of a process and a message that it is known to ignore.
     ignored: Pairs,
     sent: Vec<u32>,
-    /// The next history, by the last history and the observations.
-    observed: Memo,
+    observed: Transitions,
     ticked: Map<(u32, Tick), u32>,
     lies: Map<(usize, u32), Arc<[u32]>>,
     /// Drops dead messages after each step, if these cells are [reduced](Interned::reduced).
@@ -51,9 +51,6 @@ struct Remembered {
     sent: (u32, u32),
 }
 
-/// The next history after an observer's panic. It is no number of a history, because pools are smaller.
-const PANICKED: u32 = u32::MAX - 1;
-
 impl<'s> Interned<'s> {
     pub fn new(source: &'s dyn Source) -> Self {
         let processes = source.rules().processes;
@@ -67,7 +64,7 @@ impl<'s> Interned<'s> {
             outcomes: Vec::new(),
             ignored: Pairs::new(),
             sent: Vec::new(),
-            observed: Memo::new(),
+            observed: Transitions::default(),
             ticked: Map::default(),
             lies: Map::default(),
             dead: None,
@@ -148,16 +145,14 @@ impl Interned<'_> {
         if seen == NOTHING_SEEN {
             return Some(history);
         }
-        let key = u64::from(history) << 32 | u64::from(seen);
-        let kept = self.observed.get(key).unwrap_or_else(|| self.learn_history(history, seen, key));
-        (kept != PANICKED).then_some(kept)
+        self.observed.get(history, seen).unwrap_or_else(|| self.learn_history(history, seen))
     }
 
     #[cold]
-    fn learn_history(&mut self, history: u32, seen: u32, key: u64) -> u32 {
-        let kept = determinism::observe(self.source, history, seen).unwrap_or(PANICKED);
-        self.observed.insert(key, kept);
-        kept
+    fn learn_history(&mut self, history: u32, seen: u32) -> Option<u32> {
+        let next = determinism::observe(self.source, history, seen);
+        self.observed.insert(history, seen, next);
+        next
     }
 }
 

@@ -94,6 +94,7 @@ mod state;
 mod stateright;
 mod subject;
 mod trace;
+mod transitions;
 mod vacuity;
 mod validate;
 mod verdicts;

@@ -164,6 +164,12 @@ impl Source for Pools {
         Some(self.histories.number_shared(kept))
     }
 
+    fn observes_again(&self, history: u32, seen: u32, expected: Option<u32>) -> bool {
+        // A comparison with the expected value saves hashing the result.
+        let next = self.system.observe(&self.histories.get(history), &self.seen.get(seen));
+        next == expected.map(|number| self.histories.get(number))
+    }
+
     fn lies(&self, id: usize, history: u32) -> Vec<u32> {
         let lies =
             unless_panics("the list of Byzantine messages", || self.system.lies(id, &self.histories.get(history)));

@@ -66,6 +66,10 @@ pub(super) trait Source: Sync {
     fn tick(&self, process: u32, time: Tick) -> u32;
     /// Returns the history after these observations; `None` when the observer panics.
     fn observe(&self, history: u32, seen: u32) -> Option<u32>;
+    /// Calls the observer, and returns whether the result is `expected`.
+    fn observes_again(&self, history: u32, seen: u32, expected: Option<u32>) -> bool {
+        self.observe(history, seen) == expected
+    }
     fn lies(&self, id: usize, history: u32) -> Vec<u32>;
     /// Returns the conditions to evaluate.
     fn conditions(&self) -> Conditions;
