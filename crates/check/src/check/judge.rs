@@ -19,6 +19,8 @@ pub(super) struct Judge<'a> {
     /// For each history, the [flags](Memory::flags) of its verdicts.
     history_flags: Vec<u32>,
     properties: usize,
+    /// The bits of the first conditions that are [ignored](Judge::ignore).
+    ignored_flags: u32,
     conjuncts: Vec<Conjuncts>,
     source: &'a dyn Source,
     evaluator: Evaluator<'a>,
@@ -93,6 +95,7 @@ impl<'a> Judge<'a> {
             by_processes: Verdicts::new(processes, conditions.reads.len()),
             history_flags: Vec::new(),
             properties: conditions.properties.len(),
+            ignored_flags: 0,
             conjuncts,
             source,
             evaluator: source.evaluator(),
@@ -101,6 +104,9 @@ impl<'a> Judge<'a> {
 
     /// Lets these conditions hold from now on, without evaluating them.
     pub fn ignore(&mut self, conditions: Vec<usize>) {
+        for condition in &conditions {
+            self.ignored_flags |= 1_u32.unbounded_shl(*condition as u32);
+        }
         if !conditions.is_empty() {
             let mut evaluator = self.source.evaluator();
             self.evaluator = Box::new(move |condition, reads, state| match conditions.contains(&condition) {
@@ -114,6 +120,7 @@ impl<'a> Judge<'a> {
     #[inline]
     pub fn unchecked<N: Copy + Into<u32>>(&mut self, processes: &[N], history: N) -> Unchecked {
         let passed = self.by_processes.flags(processes) | self.history_flags.get(history.into() as usize).unwrap_or(&0);
+        let passed = passed | self.ignored_flags;
         Unchecked(!(passed | u32::MAX.unbounded_shl(self.properties as u32)), u32::BITS as usize..self.properties)
     }
 
