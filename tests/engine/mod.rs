@@ -17,5 +17,6 @@ mod restrictions;
 mod retrace;
 mod selection;
 mod threads;
+mod unread_history;
 mod verdicts;
 mod walks;

@@ -61,17 +61,13 @@ pub fn search(case: &Case, args: &args::Check, options: &Options) -> Result<Repo
 }
 
 /// Compares the report with the expected result. A declared violation need not come first here, and its pinned number
-/// of states does not apply, because the search may continue after it.
+/// of states does not apply, because the search may continue after it. Nor does a pinned number apply without the
+/// history.
 pub fn judge(case: &Case, report: &Report) -> Judgement {
-    let Expectation::Violated { property, steps } = case.expects else { return judge::judge(case, report) };
-    let Some(declared) = report.find_property(property) else {
-        let exit = match report.verdict {
-            Verdict::Verified => Exit::Fine,
-            Verdict::Violated => Exit::NotSo,
-            Verdict::Incomplete => Exit::Incomplete,
-        };
-        return Judgement { exit, words: finding(report) };
+    let Expectation::Violated { property, steps } = case.expects else {
+        return if report.skipped_history() { by_verdict(report) } else { judge::judge(case, report) };
     };
+    let Some(declared) = report.find_property(property) else { return by_verdict(report) };
     let is_expected = |found: &usize| *found == steps || case.system.is_resized();
     let Some(steps) = declared.steps.filter(is_expected).filter(|_| declared.verdict == Verdict::Violated) else {
         return judge::judge(case, report);
@@ -84,4 +80,21 @@ pub fn judge(case: &Case, report: &Report) -> Judgement {
         Some(limit) => Judgement { exit: Exit::Incomplete, words: format!("{words}; {}", judge::cut(limit)) },
         None => Judgement { exit: Exit::Fine, words },
     }
+}
+
+/// Expects that the selected properties hold, in any number of states.
+fn by_verdict(report: &Report) -> Judgement {
+    let exit = match report.verdict {
+        Verdict::Verified => Exit::Fine,
+        Verdict::Violated => Exit::NotSo,
+        Verdict::Incomplete => Exit::Incomplete,
+    };
+    let mut words = finding(report);
+    if exit == Exit::Fine && report.skipped_history() {
+        words += " without the history";
+    }
+    if let (Exit::Fine, Some(outside)) = (exit, report.violations_outside_constraint()) {
+        words += &format!(", {outside}");
+    }
+    Judgement { exit, words }
 }

@@ -1,4 +1,7 @@
 use crate::{ONCE, flood, refusal, run};
+use synod::broadcast::Broadcast;
+use synod::broadcast::best_effort::BestEffort;
+use synod::system::{Observation, Script, System};
 use synod_tool::{Algorithm, Case, Exit, Mutant, Output, Tool, clap};
 
 /// It has the name of one of Synod's algorithms.
@@ -16,6 +19,30 @@ fn a_system_without_a_pinned_count_is_verified_or_violated() {
     assert_eq!(run(queue().case(twice().violates(ONCE, 2)), &["check"]).0, Exit::Fine);
     assert_eq!(run(queue().case(twice().violates(ONCE, 3)), &["check"]).0, Exit::NotSo);
     assert_eq!(run(queue().case(Case::new("pinned", flood(1)).pinned(99)), &["check"]).0, Exit::NotSo);
+}
+
+#[test]
+fn a_pinned_count_does_not_apply_without_the_history() {
+    // Each process has made its request or not, and the message of each is in flight or not: 3 * 3 states. In the 2 * 2
+    // with both requests, the history distinguishes which came first.
+    let ordered = || {
+        let system = System::new(vec![BestEffort::<u8>::new(2); 2])
+            .script(0, Script::at_any_time([Broadcast(0)]))
+            .script(1, Script::at_any_time([Broadcast(1)]))
+            .observing(None, |first: &mut Option<u8>, seen| {
+                if let Observation::Request { request: Broadcast(payload), .. } = seen {
+                    first.get_or_insert(*payload);
+                }
+            })
+            .always(ONCE)
+            .each_process(|_, process| process.asked <= 1);
+        Algorithm::new("queue").case(Case::new("ordered", system).pinned(3 * 3 + 2 * 2))
+    };
+    assert_eq!(run(ordered(), &["check"]).0, Exit::Fine);
+    let (exit, text, _) = run(ordered(), &["check", "--property", ONCE]);
+    assert!(exit == Exit::Fine && text.contains("verified without the history"), "{text}");
+    let (exit, text, _) = run(ordered(), &["check", "--property", ONCE, "--property", "no panic"]);
+    assert!(exit == Exit::Fine && !text.contains("without the history"), "{text}");
 }
 
 #[test]

@@ -34,6 +34,8 @@ pub(super) struct Interned<'s> {
     ignored: Pairs,
     sent: Vec<u32>,
     observed: Transitions,
+    /// Whether the observer sees the steps. If not, every state has the first history.
+    records_history: bool,
     ticked: Map<(u32, Tick), u32>,
     lies: Map<(usize, u32), Arc<[u32]>>,
     /// Drops dead messages after each step, if these cells are [reduced](Interned::reduced).
@@ -65,15 +67,16 @@ impl<'s> Interned<'s> {
             ignored: Pairs::new(),
             sent: Vec::new(),
             observed: Transitions::default(),
+            records_history: true,
             ticked: Map::default(),
             lies: Map::default(),
             dead: None,
         }
     }
 
-    /// Makes steps drop the messages that the source declares dead.
+    /// Makes steps drop the messages that the source declares dead, and keep the history only if it is read.
     pub fn reduced(self) -> Self {
-        Interned { dead: Dead::new(self.source), ..self }
+        Interned { dead: Dead::new(self.source), records_history: self.source.records_history(), ..self }
     }
 
     /// Returns the number of the observations in an outcome.
@@ -92,7 +95,7 @@ impl<'s> Interned<'s> {
             self.sent.extend_from_slice(&outcome.sent);
             self.outcomes.push(Remembered {
                 process: outcome.process,
-                seen: outcome.seen,
+                seen: if self.records_history { outcome.seen } else { NOTHING_SEEN },
                 death: outcome.death,
                 ignored: outcome.ignored,
                 last: place + 1 == count,

@@ -95,6 +95,7 @@ mod stateright;
 mod subject;
 mod trace;
 mod transitions;
+mod unread;
 mod vacuity;
 mod validate;
 mod verdicts;
@@ -220,6 +221,9 @@ impl<S: Subject + ?Sized> Check<'_, S> {
 
     /// Checks only these properties and "no panic". The others are not evaluated, and the report omits them. The check
     /// is [refused](Refused) if a name is unknown, or if there is none.
+    ///
+    /// If they are all `always` or `sometimes`, and read only processes or only messages, a system may be searched
+    /// [without its history](Report::skipped_history). To run the observer anyway, also name "no panic".
     pub fn only(mut self, properties: impl IntoIterator<Item: AsRef<str>>) -> Self {
         self.scope.only = Some(properties.into_iter().map(|name| name.as_ref().to_string()).collect());
         self
@@ -377,6 +381,7 @@ impl<'a, S: Subject + ?Sized> Check<'a, S> {
         let Inside(mut form) = self.subject.inside();
         if let Form::Actors(source) = &mut form {
             self.reads.iter().for_each(|(property, reads)| source.declare(property, *reads));
+            source.skip_unread_history(&self.scope);
         }
         form
     }
@@ -467,6 +472,9 @@ fn report(common: &Common<'_>, selection: &Selection, explored: &Explored, start
     assumptions.push(determinism::ASSUMPTION.to_string());
     assumptions.extend(quotient::validate_orbits(common, selection, explored));
     assumptions.extend(selection.assumption());
+    if !source.records_history() {
+        assumptions.push(unread::ASSUMPTION.to_string());
+    }
     if findings.is_complete() {
         assumptions.extend(boundary::assumption(conditions, shares.iter().map(|share| &share.boundary)));
         let has_finally = conditions.properties.contains(&Kind::Finally);

@@ -9,8 +9,9 @@ use super::determinism::Calls;
 use super::ledger::{Fact, Ledger};
 use super::pool::Pool;
 use super::refused::{refuse, unless_panics};
+use super::selection::Scope;
 use super::source::{Drops, Evaluator, NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Reduction, Source, Values};
-use super::trace;
+use super::{trace, unread};
 use crate::system::{
     Behaviour, Cause, Chosen, Content, DeadMessages, Envelope, EnvelopeInWords, FairAction, Fairness, Global, Local,
     LocalInWords, Mark, Outcome, Reads, Reduced, Rules, Seen, Sort, Standing, Step, Tick, Trace, Untyped, caught,
@@ -30,6 +31,7 @@ pub(super) struct Pools {
     fair_actions: Pool<FairAction>,
     calls: Calls,
     pub(super) ledger: Ledger,
+    records_history: bool,
 }
 
 impl Pools {
@@ -44,6 +46,7 @@ impl Pools {
             fair_actions: Pool::new(),
             calls: Calls::default(),
             ledger: Ledger::default(),
+            records_history: true,
         };
         let nothing = pools.seen.number_shared(pools.system.nothing_seen());
         assert_eq!(nothing, NOTHING_SEEN);
@@ -244,6 +247,16 @@ impl Source for Pools {
 
     fn trace(&self, run: &[NumberedStep]) -> Trace {
         trace::build(self, self, run)
+    }
+
+    fn skip_unread_history(&mut self, scope: &Scope) {
+        // A system without a history has nothing to gain.
+        let has_history = !(*self.system.first_history()).typed().is::<()>();
+        self.records_history = !(has_history && unread::is_history_unread(self, scope));
+    }
+
+    fn records_history(&self) -> bool {
+        self.records_history
     }
 
     fn assumptions(&self) -> Vec<String> {

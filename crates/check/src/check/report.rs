@@ -234,6 +234,15 @@ impl Report {
         self.assumptions.iter().find_map(|assumption| super::boundary::violations(assumption))
     }
 
+    /// Returns `true` if the search did not record the history, because no [selected](super::Check::only) property or
+    /// state constraint reads it. States that differ only in their histories then count as one, and "no panic" does not
+    /// cover the observer. Traces still show the history.
+    ///
+    /// A system with Byzantine processes, interchangeable processes or a normal form always records its history.
+    pub fn skipped_history(&self) -> bool {
+        self.assumptions.iter().any(|line| line == super::unread::ASSUMPTION)
+    }
+
     /// Returns the violated property with the shortest counterexample. Ties go to the property declared first.
     pub fn first_violation(&self) -> Option<&PropertyReport> {
         let violated = self.properties.iter().filter(|p| p.verdict == Verdict::Violated);

@@ -15,6 +15,13 @@ pub struct Scope {
     pub(super) traces_all: bool,
 }
 
+impl Scope {
+    /// Returns whether all properties are wanted, or "no panic" by name.
+    pub(super) fn asks_for_panics(&self) -> bool {
+        self.only.as_ref().is_none_or(|only| only.iter().any(|name| name == NO_PANIC))
+    }
+}
+
 /// A [`Scope`], resolved against the properties of a subject. The index after the last property is "no panic".
 pub(super) struct Selection {
     /// The name and kind of each property, if it is selected.

@@ -7,6 +7,7 @@
 use super::conditions::Conditions;
 use super::determinism::Calls;
 use super::ledger::Ledger;
+use super::selection::Scope;
 use crate::rename::Renaming;
 use crate::system::{
     self, Cause, EnvelopeInWords, Global, Kind, LocalInWords, Mark, Outcome, Reads, Rules, Sort, Standing, Step, Tick,
@@ -107,6 +108,13 @@ pub(super) trait Source: Sync {
     /// When there is no such property, or when the types of the properties say what they read.
     fn declare(&mut self, property: &str, reads: Reads) {
         panic!("the type of \"{property}\" already determines what it reads: remove the declaration {reads:?}");
+    }
+    /// Stops recording the history if it can affect no verdict that `scope` asks for. A source can know that only if
+    /// the types of its conditions say what they read.
+    fn skip_unread_history(&mut self, _scope: &Scope) {}
+    /// Returns whether a search records the history. Traces always do.
+    fn records_history(&self) -> bool {
+        true
     }
     /// Returns the assumptions, a line for each.
     fn assumptions(&self) -> Vec<String>;
