@@ -14,6 +14,12 @@
 //!
 //! Each function creates its directory at the first start, and fails like [`open`](super::node::Builder::open). For
 //! other settings, call `Node::builder(process).config(config).open_as::<Changes>(directory, name)`.
+//!
+//! Each algorithm's `process` function returns that actor, as `examples/bank.rs` shows. `TwoPhase`, `PaxosCommit` and
+//! `Sharded` are reference versions, whose steps take time linear in the open transactions. To upgrade a node that runs
+//! one, call `.scalable()`. The messages are the same and existing storage opens, but the plain `TwoPhase` cannot read
+//! the changes that its scalable form saves. `Sharded::with_status` also lets a client ask whether a transaction has
+//! committed, even after its coordinator has restarted.
 
 use super::codec::Format;
 use super::host::{Setting, Site};

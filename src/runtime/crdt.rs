@@ -91,6 +91,10 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
     /// Starts a replica on TCP with its data in `directory`, which is created at the first start. All replicas must
     /// have the same `initial` value and the same number of addresses, at every start.
     ///
+    /// Initial values are compared as the program decodes them. So the order of a hash map does not count, and neither
+    /// does a field that a release adds with a default. Peers compare a value above 128 KiB by a digest, which ignores
+    /// all order.
+    ///
     /// # Errors
     ///
     /// Returns [`node::Error::Config`] if the directory was started with another `initial` value. A new replica with
@@ -242,6 +246,9 @@ impl<T: Mergeable> Replica<T> {
     }
 
     /// Returns what this replica knows about itself and its peers. It never waits.
+    ///
+    /// Replicas compare a digest of their values whenever edits pause for a second or two. The digest ignores all
+    /// order, and replicas with different types do not compare.
     pub fn status(&self) -> Status {
         let version = self.version.borrow().clone();
         self.contacts.status(version, &self.host)

@@ -108,6 +108,15 @@ where
 
     /// Reads a key from R replicas. Returns its concurrent values, and the context for replacing them.
     ///
+    /// A fallback node that lacks the key answers only for a replica that has been silent for three rounds of gossip.
+    /// The read still waits for the healthy replicas.
+    ///
+    /// Under strict quorums, once the membership has changed, a read that finds no value asks all nodes, and then the
+    /// replicas again. It fails if W of them are silent. A former member counts until it has been silent for eight
+    /// rounds.
+    ///
+    /// Toward `max_inflight`, a read counts at the size of recent responses.
+    ///
     /// # Errors
     ///
     /// Fails if too few replicas respond, or the node is overloaded.

@@ -44,6 +44,19 @@ const REMEDY: Remedy = Remedy("start it on an empty directory with pbft::open_re
 /// [`TooLarge`](crate::consensus::replicated_log::Refusal::TooLarge). A reply ends once its outputs have 1 MiB, and the
 /// client then requests the rest.
 ///
+/// A single output is never split or refused, so keep it below the limit of a command. A request has at most 64 MiB in
+/// all.
+///
+/// Every 128 batches, each replica copies and hashes its whole state in one step. For a large state, raise
+/// `checkpoint_interval`, and set `view_timeout` above the duration of that step. A replica keeps up to three
+/// checkpoints, which share their equal parts, and two intervals of batches.
+///
+/// A replica that was away fetches the parts of the state that differ, with up to 512 parts or 8 MiB in flight. Under
+/// load it catches up only if it fetches the parts that change between two checkpoints within that time.
+///
+/// A client that restarts first reserves new timestamps with an empty request. Without its directory, it asks a quorum
+/// for its last timestamp. That is safe unless the network replays their earlier responses, which TLS prevents.
+///
 /// # Errors
 ///
 /// Returns [`Error::Config`] if the directory was started with other quorums, another initial state, another key of a

@@ -37,6 +37,9 @@
 //! **Catching up.** A process that is behind fetches one message of up to [`BYTES`] at a time. An answer above 1 KiB is
 //! retransmitted only if the reply to a later probe shows that it was lost, so duplicates do not fill a slow link.
 //!
+//! A large answer postpones the next probes, and `Lacking`, by up to 2 s, so that other peers do not send the same
+//! data. Below about 500 kB/s they may still send it, which matters only if they share the link.
+//!
 //! **Bounds.** The application is asked for a snapshot after each [period](DurableCausal::period). The updates that it
 //! includes are discarded once all processes have them, and at the latest with the next snapshot. So the log holds up
 //! to two periods, and a process that was away for longer receives a snapshot. If the application provides no

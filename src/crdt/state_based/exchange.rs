@@ -30,6 +30,12 @@ impl<T: MergeableMap> StateBased<T> {
     ///
     /// The `Hash` of a key must cover all that its `Eq` compares, as the derived one does. Two keys with the same hash
     /// and equal entries look alike to the exchange, and replicas that differ in them would never converge.
+    ///
+    /// A process rebuilds its tree at each start. The snapshot that it offers each peer shares the unchanged entries
+    /// with the map. The fetched entries are held in memory and written in one save, and a restart repeats an
+    /// unfinished exchange. The 64-bit digests do not protect against entries that are chosen to collide.
+    ///
+    /// Each entry must fit into one message of the transport. An edit that exceeds that is not rejected.
     pub fn merkle(self) -> MerkleExchange<T> {
         MerkleExchange { merged: self, message_bytes: 1 << 20 }
     }

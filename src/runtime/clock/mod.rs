@@ -3,6 +3,15 @@
 //! A [`ClockSource`] only reads the machine's clocks, and contacts only the servers that it is given. Its times count
 //! from 1970: in Unix time, or in TAI if it has a table of leap seconds. All nodes of a cluster must use the same one.
 //!
+//! With NTP, the clock is unsynchronized until a majority of the servers has agreed, and while they differ from the
+//! system clock by 1,000 s or more. It starts over after a suspend, which it recognizes when the system clock and the
+//! monotonic clock diverge by 100 ms. The time for display slews a skew below 125 ms at 500 ppm, and steps a larger
+//! one.
+//!
+//! A response of stratum 0, or of 15 and above, is ignored. A server that denies access is not asked again. One that
+//! limits the rate is asked half as often after each refusal. Once its table of leap seconds has expired, a running NTP
+//! client ignores responses, so its error grows.
+//!
 //! ```
 //! use std::time::Duration;
 //! use synod::runtime::clock::ClockSource;

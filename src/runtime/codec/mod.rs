@@ -64,6 +64,48 @@ pub(super) const EMBEDDED: u8 = 0xff;
 
 /// The format in which a cluster stores and sends the application's values; see
 /// [`Config::encoding`](super::Config::encoding).
+///
+/// To found a cluster with postcard, set that field; `open` then refuses types that postcard cannot decode. A new
+/// member adopts its cluster's encoding. PBFT always uses CBOR, and `spanner::Server::create` uses postcard.
+///
+/// # Nesting
+///
+/// A value is too deep if encoding or decoding it takes more stack than this:
+///
+/// | value | limit |
+/// | --- | --- |
+/// | a replica's state in memory | 8 MiB |
+/// | a value of a CRDT, Dynamo or PBFT | 256 KiB |
+/// | any other value | 512 KiB |
+///
+/// A machine in memory reserves 128 MiB of address space for its stack. If `ulimit` forbids that, its limit is 512 KiB.
+///
+/// Each level inside a tagged or untagged enum, a flattened field or a `serde_json::Value` counts as 3 KiB, so 512 KiB
+/// allow 170 levels. A type that needs over 12 KiB for each level can still overflow the stack. With postcard, only a
+/// `MemoryStateMachine` and received messages (1.5 MiB) have a limit.
+///
+/// # Changed types
+///
+/// In CBOR, an `open` fails if a type would drop a stored value. Synod decodes each value and encodes it again. If a
+/// stored value is then missing from its place, Synod changes that value in a copy, and decodes the copy. The value is
+/// dropped if the result is the same.
+///
+/// In large data the values of one field are changed together, so the number of decodings does not grow with the number
+/// of records. A refusal is always confirmed on a single value. The check can miss a loss in these cases:
+///
+/// - The data is in postcard. That includes a value that only postcard can decode, and a command that is too large with
+///   its names.
+/// - In large data, several structs or variants have a field of the same name at the same depth, and only some drop it.
+///   The loss is missed if the others validate the field and neither path nor tag tells them apart. It is also missed
+///   if the others' values change several places each, and so make up for the dropped ones.
+/// - In a collection that the type reorders or normalizes, one variant drops a field, and another gains a field with
+///   that name whose default is that value.
+///
+/// In such a collection, a field with `skip_deserializing` below a renamed one can be refused although it is
+/// recomputed.
+///
+/// Dynamo, Spanner and CRDTs decode their whole directory when they open, and reject messages that they cannot decode.
+/// They also record the structure of their types. They refuse a change of a key type, or of any type in postcard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]

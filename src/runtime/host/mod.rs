@@ -58,6 +58,27 @@
 //!
 //! A replica that is assigned the ID of a removed one has a generation too, which comes from the cluster's log. It is
 //! admitted like any later member, and the former holder stops once it hears of it.
+//!
+//! Each message of Raft names the generations of its sender and its receiver, so a vote or an acknowledgment never
+//! counts for another holder of the ID. Plain nodes and the key-value server never reuse an ID.
+//!
+//! # Mistakes that are not detected
+//!
+//! `docs/use/data-loss.md` lists those that can lose data. These can stop a node, or keep a cluster from starting:
+//!
+//! - A new node has an address that another cluster of the same name still lists. It stops, as if it were wiped. Give
+//!   each cluster its own name.
+//! - A founder without `replace_if_wiped` is wiped during the founding. Other founders may wait for it permanently.
+//!   Replace those too, or found the cluster again.
+//! - An address in MapReduce is edited to that of a new node in another cluster of the same name. That node replaces
+//!   the peer. Give each cluster its own name.
+//! - A member runs on an empty directory, without `found = false`, while a new member first meets it. The new member
+//!   records that storage, and later takes the right one for wiped. Replace the member.
+//! - A new node has the ID of one that has never started. The ID goes to the first storage that claims it.
+//! - A node that is assigned its ID has a wrong address at its first start. The cluster knows it only by that address.
+//!
+//! The key-value server runs on the same host, with other rules. It is created by `init`, starts with a majority, and
+//! reports a loss in `/healthz` instead of stopping.
 
 mod changes;
 mod comparison;

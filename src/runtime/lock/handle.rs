@@ -33,6 +33,10 @@ impl<M: MemoryStateMachine> Replicated<M> {
     /// Each operation on a lock takes an index of the log, but does not reach the machine or the stream of
     /// [applied](Replica::applied) commands. During an upgrade from a release of Synod without these locks, calls wait
     /// until all members are upgraded.
+    ///
+    /// An application that takes no lock writes nothing for locks, to its log or to its snapshots. A restored or
+    /// recovered cluster revokes the leases that it finds before it grants one, and otherwise about half a second after
+    /// it has a leader.
     pub fn locks(&self) -> Locks {
         Locks::on(Carrier::of(self))
     }
@@ -55,6 +59,12 @@ impl Locks {
 
     /// Sets the lease of this handle's later calls, which is how long a failed holder blocks the others. It must be
     /// between a second and a day. The default is 10 s. Below 4 s, a change of the cluster's leader may cost the lock.
+    ///
+    /// A guard renews its lease after each third of it, and is lost nine tenths of a lease after it has sent the last
+    /// successful renewal. The lock passes on one lease after that renewal, plus up to 0.1 s and a commit.
+    ///
+    /// The leader commits how much of each lease has passed, and a replica that restarts or joins counts on from there.
+    /// While the cluster commits, a restart therefore adds at most about half a lease.
     #[must_use]
     pub fn lease(self, ttl: Duration) -> Self {
         Locks { ttl, ..self }
@@ -172,6 +182,14 @@ impl Locks {
     ///
     /// Tokens grow by themselves, also after a restore. They need a floor if the date was wrong at a restore, or if a
     /// resource has seen the tokens of another lock service.
+    ///
+    /// Each cluster starts its tokens at the replicated time of its first lock operation, in microseconds. That date
+    /// must be later than those at which earlier clusters started theirs, by a microsecond for each lease that they
+    /// have granted. Any backup can then be restored any number of times. If the date is not even later than the
+    /// backup's tokens, the cluster skips 2<sup>32</sup> of them, which does not cover a second restore of the same
+    /// backup.
+    ///
+    /// A floor is part of later backups, but not of earlier ones.
     ///
     /// # Errors
     ///

@@ -12,6 +12,9 @@ use std::path::Path;
 pub trait Program: Send + Sync + 'static {
     /// An intermediate value. One that does not survive a [round trip](crate::runtime::round_trip) is stored as JSON,
     /// which is slower. A type that survives neither format is refused before any input is mapped.
+    ///
+    /// Each emitted value is tested too. The test misses that a type with `flatten` reads `Some(NaN)` and `Some(None)`
+    /// back as `None`.
     type Value: Serialize + DeserializeOwned;
 
     /// Emits any number of key-value pairs for one line of input.

@@ -71,6 +71,13 @@
 //! burst to all peers therefore does not overflow the queues. A slow minority blocks nothing: the oldest messages to it
 //! are dropped.
 //!
+//! Algorithms also bound their batches and the data in flight, and further work waits. The settings are the `max_*`
+//! methods of `PerfectLinks`, `Rpc`, `Raft`, `MultiPaxos` and `ConsensusBroadcast`, and
+//! `StateMachine::session_part_bytes`. The limits of Raft also apply to `raft_broadcast`. After a timeout, links send
+//! only a probe. Raft and Multi-Paxos repeat more than 1 KiB only when a probe shows a loss, or with backoff.
+//!
+//! Sizes are estimated with [`size::of`](crate::size::of), which is too low for a type whose `Hash` leaves out data.
+//!
 //! # Time
 //!
 //! Unless the machine is overloaded, a timer fires within about 2 ms of its deadline. It never fires early, and a

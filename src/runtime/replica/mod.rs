@@ -9,7 +9,8 @@
 //! | is an ordinary value that serde can serialize | [`MemoryStateMachine`] | [`Replicated::open`] |
 //! | keeps its state on disk | [`DiskStateMachine`] | [`Replica::open_on_disk`] |
 //!
-//! [`Replica::open`] runs a [`StateMachine`](crate::consensus::replicated_log::StateMachine) of the model checker.
+//! [`Replica::open`] runs a [`StateMachine`](crate::consensus::replicated_log::StateMachine) of the model checker,
+//! which `synod::testing::check_machine` tests. `docs/use/replica.md` is the guide.
 //!
 //! ```
 //! use std::collections::HashMap;
@@ -92,9 +93,11 @@
 //!
 //! | what is lost | remedy |
 //! | --- | --- |
-//! | a minority | [remove](Replica::remove) each lost replica, and [add](Replica::add_voter) one with a new ID |
+//! | a minority | let the cluster [replace](Options::replace_if_wiped) each lost replica |
 //! | the majority | [recover](Options::recover_with_data_loss) from a survivor |
 //! | all replicas | [restore](Options::restore) a [backup](Replica::backup) |
+//!
+//! To replace a replica by hand, [remove](Replica::remove) it, and [add](Replica::add_voter) one with a new ID.
 //!
 //! # What is checked
 //!

@@ -1,7 +1,7 @@
 //! The mistakes of an operator who has not read the manual, and the damage of volumes.
 //!
 //! Each must be harmless, or be refused before it does harm. The conditions here leave out only the mistakes that
-//! `docs/use/simulation-testing.md` lists as undetectable.
+//! `docs/assurance/runtime-simulation.md` lists as undetectable.
 
 use super::cluster::Cluster;
 use super::member::Member;

@@ -1,7 +1,7 @@
 //! Deterministic simulation of a service on the production runtime, under random faults and a random operator.
 //!
 //! A [`Scenario`] runs clusters on the simulated machines of a [`Sandbox`](super::replica::Sandbox). One seed gives one
-//! run. `docs/use/simulation-testing.md` lists the faults, the operator's actions and the oracles.
+//! run. `docs/assurance/runtime-simulation.md` lists the faults, the operator's actions and the oracles.
 //!
 //! ```
 //! use synod::runtime::{replica::MemoryStateMachine, scenario::Scenario};

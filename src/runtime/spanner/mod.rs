@@ -23,6 +23,24 @@
 //!
 //! Every server and client is a node, with an ID and an address that all servers know. `examples/spanner.rs` starts a
 //! whole database. The protocol's actors run unchanged; the code of this module is tested, not model-checked.
+//!
+//! # Overload
+//!
+//! A leader drops a message whose earlier copy is still in its log, so retransmissions cannot fill the log of an
+//! overloaded shard. A client has at most 2 MiB of large commits in flight, and further ones wait. A shard decodes and
+//! encodes each snapshot again to verify it, which must take less than its election timeout.
+//!
+//! # The servers' clocks
+//!
+//! A server ignores timestamps more than two leases ahead of its own clock. The leader advances the safe time ten times
+//! per lease.
+//!
+//! In a group of three or more, the replicas report their clocks to the leader. It uses a reading only if most clocks
+//! agree with it, which allows it to be four leases ahead or one behind. The last lease breaks a tie. After three
+//! readings that are rejected or unknown, it transfers its leadership.
+//!
+//! With one or two replicas, or a majority of wrong clocks, a leader that is far ahead stalls its shard until the true
+//! time catches up.
 
 mod client;
 mod error;

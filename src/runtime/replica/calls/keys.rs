@@ -23,6 +23,9 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// The machine must be a [`MemoryStateMachine`](super::MemoryStateMachine) that declares
     /// [`OUTPUTS`](super::MemoryStateMachine::OUTPUTS).
     ///
+    /// A repeated key takes an index in the log. The machine and [`applied`](Self::applied) never see it, so their
+    /// indices have gaps.
+    ///
     /// # Errors
     ///
     /// After any error it is safe to call again with the same key. The [outcome](Error::outcome) describes this attempt

@@ -43,6 +43,9 @@ impl<C, O> Replica<C, O> {
     /// There are 64 IDs. Once all were used, a new replica must be opened with
     /// [`Options::join_through`](super::Options::join_through) instead, and the cluster assigns it a removed one's.
     ///
+    /// The other replicas keep their options. One that was down during a change learns it from any running member. A
+    /// replica without a majority also tries the addresses in its options, which you can edit.
+    ///
     /// # Errors
     ///
     /// [`Error::Invalid`] if the change is impossible, and those of [`propose`](Self::propose). [`Error::Unknown`] if

@@ -17,6 +17,8 @@ use serde::{Deserialize, Serialize};
 ///
 /// A cluster keeps the 250,000 sessions that were used most recently. If requests have names of their own, a
 /// [key](Replica::propose_with_key) is simpler.
+///
+/// A restored or recovered cluster has none of the old cluster's sessions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Session {
     id: u64,

@@ -47,6 +47,18 @@ impl<'a> Context<'a> {
     /// minority of clocks that are ahead therefore has no effect. A clock that is behind holds the time back only while
     /// no majority can be formed without it. The only voter of a cluster is always believed.
     ///
+    /// The replicas read each other's clocks once a second. A command that waits for a new leader keeps the time of its
+    /// submission. Other wrong clocks have these effects:
+    ///
+    /// - One clock is behind, and a majority needs it because another voter is down. A replica that has read the
+    ///   missing clock since its own start extrapolates it. At the others, the time stands still until that clock or
+    ///   that voter returns. It then jumps to the present.
+    /// - A majority is behind. The time stands still until they reach it.
+    /// - A majority is ahead. The time follows them, and keys expire early. Once they are corrected, the time stands
+    ///   still until they reach it.
+    ///
+    /// [`Sandbox::set_date`](super::Sandbox::set_date) gives a simulated machine a wrong clock.
+    ///
     /// While a member runs a release of Synod without this method, or may be rolled back to one, the time is
     /// [`UNIX_EPOCH`].
     pub fn time(&self) -> SystemTime {

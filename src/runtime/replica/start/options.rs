@@ -77,6 +77,10 @@ impl Options {
     }
 
     /// Sets the consensus algorithm. The default is Raft.
+    ///
+    /// With Multi-Paxos the members are fixed, so a lost replica needs a [restore](Self::restore) of the cluster. A
+    /// replica that is far behind can also win an election, and the cluster then waits for it. Prefer Raft for large
+    /// states.
     pub fn engine(self, engine: Engine) -> Self {
         Options { engine, ..self }
     }
@@ -92,6 +96,10 @@ impl Options {
     /// The addresses must name all current members and this replica; other entries do not matter. A member
     /// must [add](super::Replica::add_voter) the replica, before or after it is opened. Once the replica has taken
     /// part in the cluster, this setting is ignored. Until then, it can be added or corrected.
+    ///
+    /// Use it for a learner, or if a certificate must name one ID. With three founders at `a`, `b` and `c`, open the
+    /// fourth replica with `Options::new(directory, 3, [a, b, c, d]).join(3)`, and call `add_voter(3, d)` on any
+    /// member. Otherwise [`join_through`](Self::join_through) is simpler.
     pub fn join(self, founders: usize) -> Self {
         Options { founders, ..self }
     }
@@ -113,11 +121,22 @@ impl Options {
     /// A founder that finds no running cluster starts as a founder, and keeps its ID if the founding is not complete.
     /// If it learns later that the cluster was founded with its lost directory, it stops, and is replaced at its next
     /// start. A directory that has data is never discarded.
+    ///
+    /// The founding therefore recovers from a lost directory too, unless half of the founders or more lose theirs just
+    /// as all have connected. If all founders lose their directories together, they found an empty cluster;
+    /// [`never_found`](Self::never_found) prevents that.
+    ///
+    /// A replacement has another ID than its position among the addresses. Find it with
+    /// [`members`](super::Replica::members). Once all 64 IDs were used, the cluster assigns the one that was removed
+    /// longest ago.
     pub fn replace_if_wiped(self) -> Self {
         Options { replaces_lost: true, ..self }
     }
 
     /// Declares the first start of a founder. The cluster starts as soon as all founders have connected.
+    ///
+    /// Use it if an operator replaces lost replicas by hand, instead of [`replace_if_wiped`](Self::replace_if_wiped).
+    /// If an option was wrong at the first start, open the same directory again with the right value.
     pub fn found(mut self) -> Self {
         self.config.found = Some(true);
         self
@@ -155,12 +174,46 @@ impl Options {
     /// differs. The default is `true`. Turn it off if the serialized state is meant to differ between replicas.
     ///
     /// The interval between comparisons is 100 times the duration of a digest, at least 3 s and at most 10 minutes.
+    ///
+    /// Calls wait during a digest. Until the next comparison, a replica that differs can give wrong answers.
+    ///
+    /// # What counts as a difference
+    ///
+    /// | difference | result |
+    /// | --- | --- |
+    /// | in any value, or in the machine's own `state_digest` | The replica stops. |
+    /// | only in the order of a queue, a list or another collection that keeps its order | It is reported. |
+    /// | only in the order of a hash map or a hash set | Nothing happens. |
+    /// | in a state whose decoded copy differs too, such as a hash set that is saved as one string | It is reported. |
+    ///
+    /// A report is a line in the log, and an entry in [`Status::state_differs`](super::Status::state_differs). To stop
+    /// a replica whose queue has another order, hash the queue in
+    /// [`state_digest`](super::MemoryStateMachine::state_digest). During the trial of an [`Upgrade`], a difference
+    /// stops no replica, and is reported only if snapshots are not converted.
+    ///
+    /// Serde does not say whether an order matters, so the replica asks the type. It decodes a snapshot in which each
+    /// sequence is reversed and has one element twice. A queue keeps that, and a set does not. A map or a set that
+    /// keeps the order of insertion is recognized from 8 entries on. This takes one decoding for each level of nested
+    /// collections, up to 16. It happens only while a peer has some collection in another order, as it always has with
+    /// a hash container. The time counts toward the interval.
+    ///
+    /// # Which replica stops
+    ///
+    /// A replica stops if it differs from a majority. Without such a majority, the largest group of voters counts, and
+    /// in a tie the group with the lowest ID. That needs the digests of all voters; otherwise the difference is only
+    /// reported.
+    ///
+    /// At its next start the replica keeps its journal as `replica.diverged`, and fetches a peer's state. If its own
+    /// state is the right one, open it with `compare_states(false)` instead, back it up, and restore that backup.
     pub fn compare_states(self, compares_states: bool) -> Self {
         Options { compares_states, ..self }
     }
 
     /// Sets how long the cluster remembers a [key](super::Replica::propose_with_key) that is first proposed at this
     /// replica, in [replicated time](super::Context::time). The default is a day, and the minimum is a second.
+    ///
+    /// The options of the replica that proposes a command count, so all replicas keep the same keys even if their
+    /// options differ. A jump of the replicated time shortens the retention.
     pub fn key_retention(mut self, time: Duration) -> Self {
         self.retention.time = time;
         self

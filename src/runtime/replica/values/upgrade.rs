@@ -25,7 +25,45 @@ type Convert = dyn Fn(&[u8]) -> Result<Option<Vec<u8>>, MachineError> + Send + S
 ///
 /// Replicas can then be upgraded one at a time, and rolled back. Once all members run the new version, it takes effect
 /// at one index of the log, and there is no way back. Until then a command must have the same effect in both programs;
-/// [`apply_version`](super::MemoryStateMachine::apply_version) lets it have another afterwards.
+/// [`Context::version`](super::Context::version) lets it have another afterwards.
+///
+/// # Rollbacks that are refused
+///
+/// Before the version takes effect, the old release refuses a directory only in these cases. Nothing is lost.
+///
+/// - A [`DiskStateMachine`](super::DiskStateMachine) whose upgrade converts snapshots has converted its own files. An
+///   old replica that needs a snapshot from it stops, and catches up once it is upgraded.
+/// - A command has used a change that the record of types cannot see, and the upgrade has no `down`.
+/// - The release had no new version, and has stored data with its own types.
+///
+/// # Changes without a version
+///
+/// A release without a new version opens if it reads all stored data, as after a rename with an `alias`. Peers with
+/// other types reject it, so all replicas must be restarted together. Only a variant at the end of an enum needs
+/// neither: a command with that variant waits until all members have it.
+///
+/// # A changed `apply`
+///
+/// If a release changes `apply` and ignores the version, the replicas still begin the version with equal states. Each
+/// takes the last snapshot of the old release, and replays the later commands with the new one. Their effects differ
+/// from the acknowledged ones if a replica on trial has answered an earlier command, or if the old release was killed
+/// before its snapshot.
+///
+/// A [`StateMachine`](crate::consensus::replicated_log::StateMachine) gets no version. Let `up` convert its old
+/// commands to a variant with the old behavior.
+///
+/// # What is checked
+///
+/// Whether stored CBOR is read without loss is decided by [decoding it](crate::runtime::Encoding).
+///
+/// Members that run another executable decode each command before it enters the log, which adds a round trip. If one
+/// cannot, the call fails with [`Error::Invalid`](super::Error::Invalid). A minority that is down, or takes over a
+/// second, is skipped. It stops at such a command. Its log is intact, and the new release can take over.
+///
+/// A record of the types decides which commands wait, which peers are rejected, and whether postcard is safe to read.
+/// It follows `Deserialize` with sample values, for up to 2,000 fields and variants. It cannot see a changed meaning,
+/// or a change beside an alias. Nor can it see a change within or behind a tagged variant, a flattened field or a field
+/// that rejects all samples. Initial states that differ only in the order of their bytes count as equal.
 #[derive(Clone)]
 #[must_use]
 pub struct Upgrade {
