@@ -28,7 +28,7 @@ impl MemoryStateMachine for Jobs {
     }
 }
 
-#[tokio::main]
+#[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let jobs = Replicated::open(Jobs::default(), Options::new("jobs", 0, ["127.0.0.1:7400"])).await?;
     let first = jobs.propose_with_key("alice/order-17", ("send the invoice".into(), 60)).await?;

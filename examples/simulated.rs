@@ -1,8 +1,8 @@
-//! Tests a state machine under random faults: `cargo test -p synod-examples --test simulated`
+//! Tests a state machine, also under random faults: `cargo test -p synod-examples --test simulated`
 
-use synod::runtime::replica::MemoryStateMachine;
+use synod::runtime::replica::{MemoryStateMachine, check_machine};
 
-#[derive(Default, serde::Serialize, serde::Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, serde::Serialize, serde::Deserialize)]
 struct Total(u64);
 
 impl MemoryStateMachine for Total {
@@ -19,6 +19,11 @@ impl MemoryStateMachine for Total {
     fn query(&self, (): ()) -> u64 {
         self.0
     }
+}
+
+#[test]
+fn even_amounts_keep_the_total_even() {
+    check_machine(Total::default(), [2, 4], |total| total.0.is_multiple_of(2));
 }
 
 #[tokio::test(start_paused = true)]

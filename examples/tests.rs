@@ -179,6 +179,11 @@ fn an_application_is_upgraded_one_replica_at_a_time() {
     assert!(output.ends_with(&"balance and fees: (55, 5)\n".repeat(3)), "{output}");
 }
 
+#[test]
+fn a_backup_is_restored_and_a_survivor_is_recovered() {
+    assert_eq!(run(env!("CARGO_BIN_EXE_backup")), "the restored total is 5\nthe recovered total is 6\n");
+}
+
 /// Without arguments the example stores ten times its memory, which takes too long here.
 #[cfg(target_os = "linux")]
 #[test]
@@ -324,7 +329,7 @@ fn pbft_replaces_a_primary_that_equivocates() {
     assert!(!output.contains("view 0"), "{output}");
 }
 
-/// Every Rust block in the docs must be a complete program from this directory.
+/// Every Rust block in the docs must be a program from this directory, or whole items of one.
 #[test]
 fn programs_in_the_docs_match_the_examples() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the project's directory");
@@ -333,7 +338,7 @@ fn programs_in_the_docs_match_the_examples() {
         let files = files.filter(|file| file.extension().is_some_and(|found| found == extension));
         files.map(|file| (file.display().to_string(), fs::read_to_string(&file).expect("text"))).collect()
     };
-    let programs = sources(&root.join("examples"), "rs");
+    let programs = ["examples", "examples/jobs"].map(|directory| sources(&root.join(directory), "rs")).concat();
     let sections = fs::read_dir(root.join("docs")).expect("a directory").map(|entry| entry.expect("a file").path());
     let mut pages = Vec::from_iter(sections.filter(|path| path.is_dir()).flat_map(|section| sources(&section, "md")));
     pages.extend(sources(root, "md"));
@@ -343,8 +348,9 @@ fn programs_in_the_docs_match_the_examples() {
     for (page, text) in &pages {
         for block in text.split("\n```rust\n").skip(1) {
             let block = block.split("```").next().expect("text");
-            let is_there =
-                programs.iter().any(|(_, program)| program.ends_with(&format!("\n\n{block}")) || program == block);
+            // Blank lines separate the items of a program.
+            let items = format!("\n\n{block}\n");
+            let is_there = programs.iter().any(|(_, program)| format!("\n\n{program}\n").contains(&items));
             assert!(is_there, "{page} shows a program that is none of examples/:\n{block}");
             shown += 1;
         }

@@ -7,7 +7,7 @@ use synod::runtime::replica::{Options, Upgrade};
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Job {
     text: String,
-    /// The first release cannot store this field, so a job that has it is refused until version 1 is confirmed.
+    /// The first release cannot store this field, so a job that has it fails until version 1 is confirmed.
     #[serde(default)]
     sender: Option<String>,
 }
