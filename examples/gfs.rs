@@ -30,9 +30,11 @@ const WRITER: usize = 15;
 fn cluster(addresses: &str, megabytes: u64) -> Cluster {
     let mut settings = Settings::default();
     settings.heartbeat = Duration::from_millis(250);
-    (settings.timeout, settings.lease) = (Duration::from_secs(4), Duration::from_secs(4));
+    settings.timeout = Duration::from_secs(4);
+    settings.lease = Duration::from_secs(4);
     if megabytes < 500 {
-        (settings.chunk_bytes, settings.record_bytes) = (2 << 20, 1 << 19);
+        settings.chunk_bytes = 2 << 20;
+        settings.record_bytes = 1 << 19;
     }
     let words = Vec::from_iter(addresses.split_whitespace());
     let mut nodes = words.chunks(2).map(|pair| Address::new(pair[0], pair[1]));

@@ -34,7 +34,8 @@ fn config() -> Fallible<Config<usize>> {
 
 /// The clocks are 4 ms behind, exact, and 4 ms ahead, in turn.
 fn options(id: usize, addresses: &str) -> Options {
-    let (clock, skew) = (ClockSource::system(CLOCK_ERROR), Duration::from_millis(4));
+    let clock = ClockSource::system(CLOCK_ERROR);
+    let skew = Duration::from_millis(4);
     let clock = [clock.clone().behind(skew), clock.clone(), clock.ahead(skew)][id % 3].clone();
     Options::new(runtime::Config::new(id, addresses.split(' ')), clock)
 }
