@@ -94,14 +94,14 @@ const duration = (microseconds) =>
 /** @param {number} milliseconds */
 const sleep = (milliseconds) => new Promise((wake) => setTimeout(wake, milliseconds));
 
-/** @param {Point} from @param {Point} to @param {string} style */
-function arrow(from, to, style) {
+/** @param {Point} from @param {Point} to @param {string} style @param {number} [scale] that of the head */
+function arrow(from, to, style, scale = 1) {
   const angle = Math.atan2(to.y - from.y, to.x - from.x) * 180 / Math.PI;
   const head = style.includes("lost") ? "M-4 -4L4 4M-4 4L4 -4" : "M0 0L-7 -3V3Z";
   return svg(
     "g",
     { class: `arrow ${style}` },
     svg("line", { x1: from.x, y1: from.y, x2: to.x, y2: to.y }),
-    svg("path", { d: head, transform: `translate(${to.x} ${to.y}) rotate(${angle})` }),
+    svg("path", { d: head, transform: `translate(${to.x} ${to.y}) rotate(${angle}) scale(${scale})` }),
   );
 }

@@ -6,7 +6,10 @@ function startPlayer(page) {
   byId("title").textContent = page.title;
   fill(byId("about"), [page.about], { title: page.about });
   Object.assign(byId("home"), { href: server.link(page.home ?? ""), hidden: !page.home });
-  fill(byId("links"), page.links.map(([text, address]) => html("a", { href: server.link(address) }, text)));
+  // The handlers may be in several files, of which the first is the main one.
+  const links = page.links.filter(([, address]) => !handlerAddresses(page).slice(1).includes(address));
+  fill(byId("links"), links.map(([text, address]) => link(address, text)));
+  byId("show-handler").hidden = !handlerAddresses(page).length;
   for (const control of document.querySelectorAll(".live")) control.toggleAttribute("hidden", !page.live);
   if (!player.frame.processes.length) {
     byId("explorer").classList.add("no-processes");
@@ -18,7 +21,6 @@ function startPlayer(page) {
   const hasConsole = player.isPlayground && !!page.live;
   layout.toggle("is-lesson", !!page.lesson);
   layout.toggle("has-console", hasConsole);
-  layout.toggle("has-partition", player.frames.some((frame) => frame.world?.blocked.length));
   byId("show-details").hidden = !layout.toggle("is-simple", !!page.lesson || hasConsole);
   if (hasConsole) startConsole(player);
   const actions = {
@@ -34,6 +36,8 @@ function startPlayer(page) {
       byId("show-details").ariaPressed = String(!layout.toggle("is-simple"));
       player.draw();
     },
+    "show-diagram": () => player.enqueue(() => toggleSide(player, "diagram")),
+    "show-handler": () => player.enqueue(() => toggleSide(player, "handler")),
     "show-state": () => showState(player, input("filter").value),
     "show-system": () => systemMenu(player),
     "show-messages": () => messagesMenu(player),
@@ -50,6 +54,8 @@ function startPlayer(page) {
     PageUp: actions.back,
     PageDown: actions.forward,
     " ": actions.forward,
+    d: actions["show-diagram"],
+    h: actions["show-handler"],
     p: actions.play,
     r: actions.random,
     s: actions["show-state"],
@@ -68,6 +74,16 @@ function startPlayer(page) {
   player.enqueue(() => player.show(at)).then(() => player.check.follow());
   const side = player.query.get("partition")?.split(",").map(Number);
   if (side) player.enqueue(() => player.partition(player.sides.map((_, id) => +side.includes(id))));
+}
+
+/** Shows a panel beside the stage, or hides it. @param {Player} player @param {"diagram" | "handler"} side */
+async function toggleSide(player, side) {
+  if (!byId(`show-${side}`).offsetParent) return;
+  if (side === "handler") await loadSources(player.page);
+  const { dataset } = byId("explorer");
+  dataset.side = dataset.side === side ? "none" : side;
+  for (const name of ["diagram", "handler"]) byId(`show-${name}`).ariaPressed = String(dataset.side === name);
+  player.draw();
 }
 
 /** @param {Record<string, () => unknown>} keys */

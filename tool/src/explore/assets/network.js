@@ -1,6 +1,10 @@
-// Draws the processes on a circle, with the messages in flight between them, and offers their steps.
+// Draws the processes on a circle, and offers their steps and those of the messages between them.
 
-/** @typedef {Point & {width: number, height: number}} Box */
+/**
+ * @typedef {Point & {width: number, height: number}} Box
+ * @typedef {{font: number, boxes: Box[], width: number, height: number, axis: number[]}} Plan the font size, the box of
+ *   each process, the area for processes and messages, and the ends of the time axis
+ */
 
 /** @type {(frame: Frame, from: number, to: number) => boolean} */
 const isBlocked = ({ world }, from, to) => !!world?.blocked.some((link) => link[0] === from && link[1] === to);
@@ -8,77 +12,65 @@ const isBlocked = ({ world }, from, to) => !!world?.blocked.some((link) => link[
 /** @type {(time: number, span: number[]) => number} */
 const progress = (time, [start, end]) => end > start ? Math.max(0, Math.min(1, (time - start) / (end - start))) : 1;
 
-/** @param {Player} player @param {boolean} isAnimated */
-function drawNetwork(player, isAnimated) {
-  const { processes, frame: { messages, step, world } } = player;
+/** The duration of a step's animation at normal speed, in milliseconds. */
+const STEP_DURATION = 900;
+
+const isMotionWanted = () => !matchMedia("(prefers-reduced-motion)").matches;
+
+/** @param {Player} player @param {boolean} isAnimated @param {number} [milliseconds] */
+function drawNetwork(player, isAnimated, milliseconds = STEP_DURATION / player.speed) {
+  const { step, world, messages } = player.frame;
   const panel = byId("network");
-  const { clientWidth: width, clientHeight: height } = panel;
-  const center = { x: width / 2, y: height / 2 };
-  const nodes = circle(processes.length, width, height);
-  const links = svg("svg", { width, height, "aria-hidden": "true" }, ...cutLinks(player, nodes));
+  const receiver = step?.arrow && document.getElementById(`process-${step.process}`);
   const isMoving = !!player.playback?.isTimed;
   const hasClock = !!world && (isMoving || player.isPlayground);
+  const links = svg("svg", { width: panel.clientWidth, height: panel.clientHeight, "aria-hidden": "true" });
+  const isStage = panel.classList.toggle("stage", isOnStage());
+  const plan = isStage ? planStage(player) : planCircle(player.processes.length, panel);
+  const nodes = plan.boxes.slice(0, player.processes.length);
+  panel.style.fontSize = `${plan.font}px`;
+  panel.inert = false;
   player.animations = [(time) => byId("clock").textContent = hasClock ? duration(time) : ""];
-  fill(panel, [links, ...nodes.map((node, id) => placed(processButton(player, id, hasClock), node))]);
-  const delay = isAnimated && !isMoving && !matchMedia("(prefers-reduced-motion)").matches ? 500 / player.speed : 0;
-  const [taken, channels] = [[...nodes], new Set()];
-  // New messages get the room first.
-  const order = [...messages.entries()].sort(([, a], [, b]) => +a.duplicate - +b.duplicate || b.sent - a.sent);
-  for (const [index, message] of order.filter(([, { from, to }]) => Math.max(from, to) < nodes.length)) {
-    const [from, to] = channel(nodes[message.from], nodes[message.to], center);
-    const style = message.duplicate ? "duplicate" : player.separates(message.from, message.to) ? "blocked" : "";
-    const [key, isQuiet] = [`${message.from} ${message.to}`, player.isBackground(message.label)];
-    if (message.duplicate && (isMoving || channels.has(key))) continue;
-    if (!channels.has(key) && !isQuiet) links.append(arrow(from, to, style));
-    if (!isQuiet) channels.add(key);
-    const name = shortened(message.label.split("(")[0] || message.label, 18);
-    const label = isMoving ? name : `${message.duplicate ? "↻ " : ""}${name} → p${message.to}`;
-    const box = !isMoving && !isQuiet && freeBox(from, to, 6.2 * label.length + 10, center, taken);
-    const isDot = isQuiet || !box && !isMoving;
-    const attributes = {
-      class: `message ${style} ${isDot ? "dot" : message.sent === player.at || isMoving ? "new" : ""}`,
-      title: describeMessage(message),
-    };
-    const pill = panel.appendChild(button(attributes, () => messageMenu(player, index), !isDot && label));
-    if (box) {
-      taken.push(box);
-      placed(pill, box);
-      if (delay && message.sent === player.at) {
-        pill.animate([from, box].map(offsets), { duration: delay, easing: "ease-in" });
-      }
-    } else {
-      const share = (/** @type {number} */ time) => hasClock ? progress(time, world.flights[index]) : 0.5;
-      player.animations.push((time) => placed(pill, between(from, to, Math.min(share(time), style ? 0.5 : 1))));
-    }
+  fill(panel, [links, isStage && drawTimeline(player, plan.axis)]);
+  links.append(...cutLinks(player, nodes, plan.font));
+  for (const [id, box] of nodes.entries()) {
+    const node = panel.appendChild(placed(processButton(player, id, hasClock), box));
+    if (isStage) extendToCard(player, id, node, box);
+    if (isStage && hasClock) links.append(...timerRings(player, id, box, plan.font));
   }
-  const [from, to] = step?.arrow?.map((id) => nodes[id]) ?? [];
-  if (delay && from && to && step?.process !== null) {
-    const arriving = panel.appendChild(html("span", { class: "message" }, step?.label));
-    arriving.animate([between(from, to, 0.5), to].map(offsets), delay / 2).onfinish = () => arriving.remove();
+  const delay = isAnimated && !isMoving && isMotionWanted() ? milliseconds / 2 : 0;
+  drawMessages(player, { panel, links, plan, nodes, delay, hasClock });
+  if (delay && receiver) {
+    // The receiver keeps its former look until the message has reached it.
+    receiver.removeAttribute("id");
+    receiver.inert = true;
+    panel.appendChild(receiver).animate({}, delay).onfinish = () => receiver.remove();
   }
   byId("show-messages").textContent = `${messages.length} in flight`;
   byId("heal").hidden = !player.sides.some(Boolean);
 }
 
-/** Crosses out the links that a partition blocks. @param {Player} player @param {Point[]} nodes */
-function cutLinks(player, nodes) {
+/** Crosses out the links that a partition blocks. @param {Player} player @param {Box[]} nodes @param {number} font */
+function cutLinks(player, nodes, font) {
   return nodes.flatMap((from, id) =>
-    nodes.filter((_, other) => player.separates(id, other)).map((to) =>
-      arrow(from, between(from, to, 0.5), "lost partition")
-    )
+    nodes.filter((_, other) => player.separates(id, other)).map((to) => {
+      const start = border(from, to, 0);
+      return arrow(start, between(start, border(to, from, 0), 0.5), "lost partition", font / 11);
+    })
   );
 }
 
-/** Returns the boxes of the processes. @param {number} count @param {number} width @param {number} height */
-function circle(count, width, height) {
+/** Arranges small processes on a circle. @param {number} count @param {HTMLElement} panel @returns {Plan} */
+function planCircle(count, { clientWidth: width, clientHeight: height }) {
   const angles = Array.from({ length: count }, (_, id) => 2 * Math.PI * id / count);
   const depth = 1 - Math.min(...angles.map(Math.cos)) || 1;
-  return angles.map((angle) => ({
+  const boxes = angles.map((angle) => ({
     x: width / 2 + (width / 2 - 56) * Math.sin(angle),
     y: 34 + (height - 96) * (1 - Math.cos(angle)) / depth,
     width: 78,
     height: 50,
   }));
+  return { font: 11, boxes, width, height, axis: [] };
 }
 
 /** @param {Point} point */
@@ -90,27 +82,14 @@ function placed(element, point) {
   return element;
 }
 
-/** Returns the ends of an arrow, beside the opposite one. @param {Point} from @param {Point} to @param {Point} center */
-function channel(from, to, center) {
-  const start = from === to ? center : from;
-  const length = Math.hypot(to.x - start.x, to.y - start.y) || 1;
-  const [dx, dy] = [(to.x - start.x) / length, (to.y - start.y) / length];
-  return [40, length - 42].map((along) => ({ x: start.x + dx * along - dy * 6, y: start.y + dy * along + dx * 6 }));
-}
-
 /**
- * Finds room for a label on an arrow, or else nearer the center.
- * @param {Point} from @param {Point} to @param {number} width @param {Point} center @param {Box[]} taken
+ * Returns the point at which the line from the center of a box to a target leaves the box and its margin.
+ * @param {Box} box @param {Point} target @param {number} margin
  */
-function freeBox(from, to, width, center, taken) {
-  /** @type {(a: Box, b: Box) => boolean} */
-  const overlap = (a, b) =>
-    2 * Math.abs(a.x - b.x) < a.width + b.width && 2 * Math.abs(a.y - b.y) < a.height + b.height;
-  const points = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.1].map((share) => between(from, to, share));
-  return [0, 0.12, 0.24, 0.36, 0.48]
-    .flatMap((shift) => points.map((point) => between(point, center, shift)))
-    .map(({ x, y }) => ({ x: Math.max(width / 2, Math.min(x, 2 * center.x - width / 2)), y, width, height: 19 }))
-    .find((box) => !taken.some((other) => overlap(box, other)));
+function border(box, target, margin) {
+  const horizontal = (box.width / 2 + margin) / Math.abs(target.x - box.x);
+  const vertical = (box.height / 2 + margin) / Math.abs(target.y - box.y);
+  return between(box, target, Math.min(horizontal, vertical, 1));
 }
 
 /** @param {Player} player @param {number} id @param {boolean} hasClock */
@@ -118,23 +97,31 @@ function processButton(player, id, hasClock) {
   const process = player.frame.processes[id];
   const isCurrent = player.frame.step?.process === id && !player.playback?.isTimed;
   const flags = `${isCurrent ? "current" : ""} ${player.sides[id] ? `isolated side-${player.sides[id]}` : ""}`;
+  const role = process.status === "up" ? process.picture?.role : process.status;
   return button(
     { id: `process-${id}`, class: `node ${roleColor(process)} ${process.status} ${flags}` },
     () => processMenu(player, id),
-    html("b", {}, `p${id}`),
-    process.status === "up" ? process.picture?.role : process.status,
-    hasClock && html("span", { class: "timers" }, ...countdowns(player, id)),
+    html("span", { class: "name" }, html("b", {}, `p${id}`), role),
+    (hasClock || isOnStage()) && html("span", { class: "timers" }, ...countdowns(player, id, hasClock)),
   );
 }
 
-/** Returns bars for the two most interesting timers of a process. @param {Player} player @param {number} id */
-function countdowns(player, id) {
+/** Returns the two most interesting timers of a process. @param {Player} player @param {number} id */
+function shownTimers(player, id) {
   const timers = player.frame.world?.timers.filter(([process]) => process === id) ?? [];
   timers.sort((a, b) => +player.isBackground(a[1]) - +player.isBackground(b[1]) || a[1].localeCompare(b[1]));
-  return timers.slice(0, 2).map(([, name, set, due]) => {
-    const bar = html("span", { class: "timer" });
+  return timers.slice(0, 2);
+}
+
+/** Returns a bar for each timer. @param {Player} player @param {number} id @param {boolean} hasClock */
+function countdowns(player, id, hasClock) {
+  return shownTimers(player, id).map(([, label, set, due], index) => {
+    const name = label.split("(")[0];
+    const bar = html("span", { class: `timer timer-${index}`, title: `The timer ${label} is set.` });
+    // Without a clock, a timer may fire at any moment.
+    if (!hasClock) return fill(bar, [`${shortened(name, 14)} timer`]);
     player.animations.push((time) => {
-      bar.textContent = `${shortened(name.split("(")[0] || "Timer", 10)} ${duration(Math.max(0, due - time))}`;
+      bar.textContent = `${shortened(name || "Timer", 10)} ${duration(Math.max(0, due - time))}`;
       bar.style.setProperty("--left", `${100 * (1 - progress(time, [set, due]))}%`);
     });
     return bar;

@@ -14,7 +14,7 @@ function drawStep(player) {
   const clicks = player.frame.processes.length
     ? ", choose a step, or click a process or a message"
     : " or choose a step";
-  const hint = page.lesson ? " Press Space for the next step." : page.live ? ` Press Play${clicks}.` : "";
+  const hint = page.lesson ? " Press Space to continue." : page.live ? ` Press Play${clicks}.` : "";
   const nextStart = { href: player.address(`/${(Number(page.path[0]) + 1) % page.initial_states}`) };
   const texts = player.isInLesson && page.lesson?.[1].slice(0, at + 1) || [];
   const last = texts.findLastIndex(Boolean);

@@ -12,33 +12,44 @@ function drawProcesses(player) {
   const blocks = processes.flatMap((process) => process.picture?.blocks ?? []);
   const times = blocks.flatMap(({ interval }) => interval ? [interval[1], interval[2]] : []);
   const axis = [Math.min(...times), Math.max(...times)];
-  const indices = visibleIndices(blocks);
+  const panel = byId("processes");
+  const room = Math.max(2, Math.floor((panel.clientWidth / parseFloat(getComputedStyle(panel).fontSize) - 13) / 5.4));
+  const indices = visibleIndices(blocks, room);
   const rows = processes.map((process, id) => {
-    const before = player.previous.processes[id];
-    const old = before.picture?.blocks.map((block) => JSON.stringify(block)) ?? [];
-    const parts = process.picture?.blocks.map((block) => {
-      const element = drawBlock(block, axis, indices);
-      element.classList.toggle("changed", !old.includes(JSON.stringify(block)));
-      return element;
-    });
     const status = process.status !== "up" && html("span", { class: "bad" }, process.status);
-    const results = process.results.slice(player.isPlayground && processes.length > 3 ? -1 : -3)
-      .map(([at, text]) =>
-        html("span", { class: `result ${at === player.at ? "changed" : ""}` }, `⇒ ${shortened(text, 90)}`)
-      );
-    const hasLines = !parts || !parts.length && !player.isPlayground || process.status === "panicked";
     return html(
       "article",
       { class: `${process.status} ${step?.process === id ? "current" : ""}` },
       html("h3", { class: roleColor(process) }, html("b", {}, `p${id} `), process.picture?.role, " ", status),
-      html("div", { class: "blocks" }, ...hasLines ? stateLines(process.lines, before.lines) : parts, ...results),
+      drawBlocks(player, id, (block) => drawBlock(block, axis, indices)),
     );
   });
-  const panel = fill(byId("processes"), rows);
+  fill(panel, rows);
   const row = rows[step?.process ?? 0];
   if (!row || player.playback?.isTimed) return;
   const bottom = row.offsetTop + row.offsetHeight - panel.clientHeight;
   panel.scrollTop = Math.min(row.offsetTop, Math.max(panel.scrollTop, bottom));
+}
+
+/**
+ * Returns the picture and the last indications of a process, and marks what has changed.
+ * @param {Player} player @param {number} id @param {(block: Block) => Element | null} draw
+ */
+function drawBlocks(player, id, draw) {
+  const process = player.frame.processes[id];
+  const before = player.previous.processes[id];
+  const old = before.picture?.blocks.map((block) => JSON.stringify(block)) ?? [];
+  const parts = process.picture?.blocks.map((block) => {
+    const element = draw(block);
+    element?.classList.toggle("changed", !old.includes(JSON.stringify(block)));
+    return element;
+  });
+  const results = process.results.slice(player.isPlayground && player.processes.length > 3 ? -1 : -3)
+    .map(([at, text]) =>
+      html("span", { class: `result ${at > player.since ? "changed" : ""}` }, `⇒ ${shortened(text, 90)}`)
+    );
+  const hasLines = !parts || !parts.length && !player.isPlayground || process.status === "panicked";
+  return html("div", { class: "blocks" }, ...hasLines ? stateLines(process.lines, before.lines) : parts, ...results);
 }
 
 /** @param {string[]} lines @param {string[]} before */
@@ -71,11 +82,9 @@ function drawLog([name, cells, markers]) {
   return html("div", { class: markers.length ? "log marked" : "log" }, ...parts);
 }
 
-/** Returns the indices that all numbered logs show: the last that fit. @param {Block[]} blocks */
-function visibleIndices(blocks) {
+/** Returns the indices that all numbered logs show: the last that fit. @param {Block[]} blocks @param {number} room */
+function visibleIndices(blocks, room) {
   const spans = blocks.flatMap(({ log }) => log && log[3] !== null ? [log[3], log[3] + log[1].length] : []);
-  const panel = byId("processes");
-  const room = Math.max(2, Math.floor((panel.clientWidth / parseFloat(getComputedStyle(panel).fontSize) - 13) / 5.4));
   const end = Math.max(...spans);
   const first = Math.max(Math.min(...spans), end - room);
   return Array.from({ length: Math.max(1, end - first) }, (_, offset) => first + offset);

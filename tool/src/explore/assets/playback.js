@@ -27,7 +27,8 @@ async function play(player) {
       await player.enqueue(() => isFree ? takeRandomStep(player) : player.isAtEnd ? player.show(0) : skip(player, 1));
     }
     if (isFree ? violations(player.frame) > before : player.isAtEnd) player.pause();
-    if (!playback.isTimed) await sleep((900 + 45 * player.narration.length) / player.speed);
+    const replayed = Math.min(REPLAY_DURATION, STEP_DURATION * (player.at - player.since - 1));
+    if (!playback.isTimed) await sleep((replayed + STEP_DURATION + 45 * player.narration.length) / player.speed);
   }
 }
 
@@ -59,8 +60,19 @@ async function passTime(player, seconds) {
   player.animate();
 }
 
-/** Moves to the nearest step that is not routine. @param {Player} player @param {1 | -1} direction */
+/**
+ * Moves to the nearest sentence of a lesson, or else to the nearest step that is not routine.
+ * @param {Player} player @param {1 | -1} direction
+ */
 async function skip(player, direction) {
+  const start = player.at;
+  const narrated = player.followsNarration ? player.narrated : [];
+  const sentence = direction > 0 ? narrated.find((at) => at > start) : narrated.findLast((at) => at < start);
+  if (sentence !== undefined) {
+    await player.show(sentence);
+    if (sentence > start + 1 && isMotionWanted()) replay(player, start);
+    return;
+  }
   const continues = direction > 0 && player.isAtEnd && player.page.live && player.isPlayground && !player.isInLesson;
   if (continues) player.append("n", await player.preview("n", Number.MAX_SAFE_INTEGER));
   let at = player.at + direction;

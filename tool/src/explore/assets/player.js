@@ -22,6 +22,12 @@ class Player {
     this.playback = null;
     /** Functions that move the drawing to a simulated time. @type {((time: number) => void)[]} */
     this.animations = [];
+    /** The number of times that the page has been drawn. */
+    this.drawings = 0;
+    /** The last arrangement of the stage, by what it was made for. @type {Map<string, Plan>} */
+    this.plans = new Map();
+    /** The place of each message's label, which it keeps while it is in flight. @type {Map<string, Point>} */
+    this.labelPlaces = new Map();
     this.isPressed = false;
     this.lastSaved = 0;
     this.queue = Promise.resolve();
@@ -31,8 +37,13 @@ class Player {
     return this.frames[this.at];
   }
 
+  /** The step after which a change counts as new: that of the previous sentence, or else the previous step. */
+  get since() {
+    return (this.followsNarration ? this.narrated.findLast((at) => at < this.at) : null) ?? this.at - 1;
+  }
+
   get previous() {
-    return this.frames[this.at - 1] ?? this.frame;
+    return this.frames[this.since] ?? this.frame;
   }
 
   /** The processes, without the spare ones that have not been added. */
@@ -56,6 +67,18 @@ class Player {
     return this.page.path.every((move, at) => at > this.at || this.page.lesson?.[0][at] === move);
   }
 
+  /** Whether Back and Next move by sentences instead of steps. */
+  get followsNarration() {
+    return this.isInLesson && byId("explorer").classList.contains("is-simple");
+  }
+
+  /** The start and the steps that have a sentence, up to where the run leaves its lesson. */
+  get narrated() {
+    const [moves, texts] = this.page.lesson ?? [[], []];
+    const departure = moves.findIndex((move, at) => move !== this.page.path[at]);
+    return texts.slice(0, departure < 0 ? Infinity : departure).flatMap((text, at) => text || at === 0 ? [at] : []);
+  }
+
   /** A redraw would replace the element that is being clicked, or outdate an open menu. */
   get isHeld() {
     return this.isPressed || !!document.querySelector("dialog[open]");
@@ -77,6 +100,11 @@ class Player {
     const count = this.processes.length;
     const visible = this.frame.choices?.filter((it) => !this.isPlayground || (it.process ?? 0) < count) ?? [];
     return visible.filter((it) => it.kind === "lose" || !this.separates(it.from, it.process));
+  }
+
+  /** Returns a player for drawing another state of the run. @param {number} at @returns {Player} */
+  viewAt(at) {
+    return Object.assign(Object.create(this), { at, time: this.frames[at].world?.now ?? 0, animations: [] });
   }
 
   /** @param {number | null} from @param {number | null} to */
@@ -220,7 +248,8 @@ class Player {
     const focused = document.activeElement;
     const panel = focused?.closest("section > div");
     const panels = [drawVerdict, drawStep, drawNext, drawProperties, drawProcesses, drawDiagram, drawConsole];
-    for (const draw of panels) draw(this);
+    this.drawings++;
+    for (const draw of [...panels, drawHandler]) draw(this);
     drawNetwork(this, isAnimated);
     this.animate();
     Object.assign(input("position"), { max: this.page.path.length - 1, value: this.at });
