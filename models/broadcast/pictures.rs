@@ -4,7 +4,25 @@ use synod_models_common::pictures::{each, vector_clock};
 use synod_testkit::view::{Field, Picture, Process};
 
 pub fn eager(p: &Process<'_>) -> Picture {
-    Picture::new("member").rows(p, &["sent=broadcast", "delivered"])
+    delivered(Picture::new("member").rows(p, &["broadcasts=broadcast"]), p)
+}
+
+pub fn uniform(p: &Process<'_>) -> Picture {
+    // The key is the text of a message, whose last field is the payload.
+    let row = |it: Field<'_>| {
+        let payload = it.key().rsplit("payload: ").next().unwrap_or_default().trim_end_matches([' ', '}']);
+        vec![payload.to_string(), each(it, &|id| format!("p{id}")).join(", ")]
+    };
+    delivered(Picture::new("member"), p).table(&["undelivered", "known to be at"], each(p.get("pending"), &row))
+}
+
+/// Adds the number of messages that were delivered from each sender.
+pub fn delivered(picture: Picture, p: &Process<'_>) -> Picture {
+    let cell = |sender: Field<'_>| {
+        let count = sender.get("below").number().unwrap_or(0) + sender.get("above").items().len();
+        (count > 0).then(|| (format!("{count} from {}", sender.key()), 3))
+    };
+    picture.log("messages delivered", each(p.get("delivered"), &cell).into_iter().flatten().collect(), &[])
 }
 
 pub fn causal(p: &Process<'_>) -> Picture {

@@ -18,8 +18,28 @@ pub fn two_phase(p: &Process<'_>) -> Picture {
     if p.id() != 0 && p.get("log.last").is_empty() {
         return Picture::new("participant").log("transactions", own, &[]);
     }
-    let picture = Picture::new("coordinator")
-        .log("decisions", each(begun, &|it| cell(it, it.get("decision"), "undecided")), &[])
-        .rows(p, &["rounds"]);
+    let decisions = each(begun, &|it| cell(it, it.get("decision"), "undecided"));
+    let mut picture = Picture::new("coordinator").log("decisions", decisions, &[]);
+    for round in p.get("rounds").items() {
+        let votes = each(round.get("votes"), &|vote| format!("{} {vote}", vote.key()));
+        picture = picture.row("votes", votes.join(", ")).rows(&round, &["awaits acks from=waiting"]);
+    }
     if own.is_empty() { picture } else { picture.log("local state", own, &[]) }
+}
+
+pub fn three_phase(p: &Process<'_>) -> Picture {
+    let cell = |record: Field<'_>| {
+        let voter = record.get("voter");
+        let (text, color) = match (voter.name(), voter.item(0).name()) {
+            ("Decided", "Commit") => ("commit", 3),
+            ("Decided", _) => ("abort", 5),
+            _ if record.get("is_precommitted").text() == "true" => ("precommitted", 1),
+            ("Voted", _) => ("voted", 2),
+            _ => ("undecided", 0),
+        };
+        (format!("{}: {text}", record.key()), color)
+    };
+    Picture::new(if p.id() != 0 && p.get("last").is_empty() { "participant" } else { "coordinator" })
+        .log("transactions", each(p.get("records"), &cell), &[])
+        .rows(p, &["suspects=stopped"])
 }

@@ -16,6 +16,8 @@ fn of(algorithm: &Algorithm) -> fn(Field<'_>) -> Option<String> {
         (_, "pbft") => pbft,
         (_, "dynamo") => dynamo,
         (_, "gfs") => gfs,
+        (_, "rpc") => rpc,
+        (_, "two_generals") => two_generals,
         ("batch", _) => batch,
         ("broadcast", _) => broadcast,
         ("crdt", _) => crdt,
@@ -62,6 +64,9 @@ fn common(it: Field<'_>) -> Option<String> {
         "Read" | "Written" if it.item(0).key() == "number" => bare(it),
         "Request" => fill(it, "{operation}"),
         "Response" => fill(it, "{result}"),
+        // The timers with which the model of a failure detector errs.
+        "Make" => fill(it, "Suspect({0})"),
+        "TakeBack" => fill(it, "Trust({0})"),
         _ => None,
     }
 }
@@ -208,6 +213,25 @@ fn generals(it: Field<'_>) -> Option<String> {
         "Report" if it.get("path").is_empty() => order(it.get("order")).map(String::from),
         "Report" => Some(format!("{} said {}", it.get("path").item(0), order(it.get("order"))?)),
         _ => None,
+    }
+}
+
+/// The plans are numbers, which the labels call hours.
+fn two_generals(it: Field<'_>) -> Option<String> {
+    match it.name() {
+        "Broadcast" => fill(it, "Propose(attack at {0}:00)"),
+        "Message" if it.get("number").number() == Some(1) => fill(it, "Attack at {plan}:00?"),
+        "Message" => Some(format!("Ack of messenger {}", it.get("number").number()? - 1)),
+        "Deliver" => fill(it, "attacks at {payload}:00"),
+        _ => None,
+    }
+}
+
+fn rpc(it: Field<'_>) -> Option<String> {
+    match it.name() {
+        "Call" => with(it, "command {command}"),
+        "Return" => with(it, "{output}"),
+        _ => common(it),
     }
 }
 

@@ -15,7 +15,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Delivery.tla", suite)
         .known_as("two generals problem", &["coordinated-attack"])
-        .view(|_| Picture::new("general").row("state", "none"))
+        .view(|_| Picture::new("general").row("goal", "attack together, or not at all"))
 }
 
 const TOGETHER: &str = "all generals attack, or none";

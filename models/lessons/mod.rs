@@ -12,7 +12,8 @@ mod transactions;
 use std::sync::OnceLock;
 use synod_testkit::Lesson;
 
-/// The chapters in teaching order. Below each are its lessons, with their handlers and specifications.
+/// The chapters in teaching order. Below each are its lessons, with their handlers and specifications. A line that
+/// starts with `+` adds files with more handlers, or the diff of a lesson's mutant.
 const COURSE: &str = include_str!("course.txt");
 
 /// Returns all lessons, in the order of the Explorer's index.
@@ -34,17 +35,25 @@ fn course() -> Vec<Lesson> {
     ]
     .concat();
     let (mut course, mut chapter) = (Vec::new(), "");
-    for line in COURSE.lines() {
+    for line in COURSE.replace("\n    +", "").leak().lines() {
         if !line.starts_with(' ') {
             chapter = line;
             continue;
         }
         let mut columns = line.split_whitespace();
-        let mut column = || columns.next().expect(line);
-        let name = column();
-        let links = ["Handler", "Specification"].map(|text| (text, &*format!("/.source/{}", column()).leak()));
-        course.push(all.iter().find(|it| it.name == name).expect(line).chapter(chapter).links(Vec::from(links).leak()));
+        let name = columns.next().expect(line);
+        let links = Vec::from_iter(columns.map(link)).leak();
+        course.push(all.iter().find(|it| it.name == name).expect(line).chapter(chapter).links(links));
     }
     assert_eq!(course.len(), all.len(), "course.txt must list every lesson");
     course
+}
+
+fn link(path: &str) -> (&'static str, &'static str) {
+    let text = match path.rsplit('.').next() {
+        Some("tla") => "Specification",
+        Some("diff") => "Bug",
+        _ => "Handler",
+    };
+    (text, format!("/.source/{path}").leak())
 }

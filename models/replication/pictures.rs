@@ -1,5 +1,6 @@
 //! The pictures that several algorithms or playgrounds share.
 
+use synod_models_common::pictures::cells;
 use synod_testkit::view::{Picture, Process};
 
 /// Draws a process whose role follows from its position in its view.
@@ -11,5 +12,9 @@ pub fn member(p: &Process<'_>, [first, middle, last]: [&str; 3]) -> Picture {
         Some(index) if index + 1 == members.len() => last,
         Some(_) => middle,
     };
-    Picture::new(role).rows(p, &["view=view.number", "members=view.members", "machine=replica.machine"])
+    let picture = Picture::new(role).rows(p, &["view=view.number", "members=view.members"]);
+    match p.get("replica.machine") {
+        machine if machine.name() == "Journal" => picture.log("writes applied", cells(machine.item(0)), &[]),
+        machine => picture.row("machine", machine),
+    }
 }

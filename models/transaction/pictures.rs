@@ -4,7 +4,12 @@ use synod_models_common::pictures::{each, interval};
 use synod_testkit::view::{Field, Picture, Process};
 
 pub fn shard(p: &Process<'_>) -> Picture {
-    Picture::new(&format!("shard {}", p.id())).rows(p, &["values", "prepared", "waiting"])
+    let values = each(p.get("values"), &|it| (format!("key {} = {it}", it.key()), 1));
+    let prepared = each(p.get("prepared"), &|it| (format!("{} writes {}", it.key(), it.get("writes")), 2));
+    Picture::new(&format!("shard {}", p.id()))
+        .log("values", values, &[])
+        .log("prepared", prepared, &[])
+        .rows(p, &["waiting"])
 }
 
 pub fn spanner_server(p: &Process<'_>, shard: usize) -> Picture {

@@ -29,10 +29,7 @@ pub fn algorithm() -> Algorithm {
             };
             let row =
                 |it: view::Field<'_>| vec![it.key().to_string(), voters(it.get("echoes")), voters(it.get("readies"))];
-            let delivered =
-                each(p.get("delivered"), &|it| (it.get("below").to_string(), it.get("below").number().unwrap_or(0)));
-            Picture::new("member")
-                .log("delivered, by sender", delivered, &[])
+            crate::pictures::delivered(Picture::new("member"), p)
                 .table(&["broadcast", "echoes", "ready"], each(p.get("pending"), &row))
         })
 }

@@ -12,7 +12,6 @@ use synod::quorum::{Majority, Quorums, ReadWrite};
 use synod::stack::Linked;
 use synod::system::{Envelope, Faults, Limit, Network, Parameter, Processes, System};
 use synod_testkit::Algorithm;
-use synod_testkit::view::Picture;
 
 /// Returns the registry entry for uniform reliable broadcast (URB).
 pub fn algorithm() -> Algorithm {
@@ -22,7 +21,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Uniform.tla", spec::suite)
         .known_as("uniform reliable broadcast (URB)", &["urb", "uniform-reliable-broadcast"])
-        .view(|p| Picture::new("member").rows(p, &["pending", "delivered"]))
+        .view(crate::pictures::uniform)
 }
 
 /// The state count of [`pair`], in sequence: before the broadcast; p0 waits; p1 has delivered; so has p0.

@@ -14,9 +14,7 @@ use synod::link::fair_loss::FairLossLinks;
 use synod::quorum::ProcessSet;
 use synod::stack::{Both, Either, Stack};
 use synod::system::{Faults, Network, System, View};
-use synod_models_common::pictures::table;
 use synod_testkit::Algorithm;
-use synod_testkit::view::Picture;
 
 /// Returns the registry entry for three-phase commit.
 pub fn algorithm() -> Algorithm {
@@ -26,11 +24,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("ThreePhase.tla", spec::suite)
         .known_as("three-phase commit (3PC)", &["3pc", "three-phase-commit"])
-        .view(|p| {
-            let role = if p.id() != 0 && p.get("last").is_empty() { "participant" } else { "coordinator" };
-            table(Picture::new(role), p.get("records"), &["transaction", "voter", "is_precommitted", "leader"])
-                .rows(p, &["suspects=stopped"])
-        })
+        .view(crate::pictures::three_phase)
 }
 
 /// The state count of `one_participant`. The request is not yet made or in flight, and the participant has voted or

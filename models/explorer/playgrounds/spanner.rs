@@ -60,7 +60,7 @@ struct Memory {
 }
 
 fn reading(context: &Context<'_, Node>) -> Reading {
-    Reading::around(Duration::from_secs(1) + context.now(), CLOCK_ERROR)
+    Reading::around(context.now(), CLOCK_ERROR)
 }
 
 /// Continues a read-write transaction. `read` is the value that `add` has just read.

@@ -9,6 +9,7 @@ use synod::stateright::actor::Id;
 use synod::system::{
     Faults, Limit, LocalStep, Network, Observation, ObservationOf, Script, System, View, everything, history,
 };
+use synod_models_common::pictures::each;
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Instance, Suite};
@@ -30,7 +31,8 @@ pub fn algorithm() -> Algorithm {
                 (false, true) => "callee",
                 _ => "peer",
             };
-            Picture::new(role).rows(p, &["calls", "pending=open", "machine"])
+            let runs = each(p.get("machine"), &|it| vec![it.key().to_string(), it.to_string()]);
+            Picture::new(role).row("unanswered calls", p.get("open").items().len()).table(&["command", "runs"], runs)
         })
 }
 

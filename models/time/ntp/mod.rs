@@ -9,9 +9,9 @@ use synod::system::{Faults, Limit, Network, System, Timing, View};
 use synod::time::clock::Reading;
 use synod::time::ntp::{Client, Message, Origin, STEP, Server, Time, client};
 use synod_testkit::Algorithm;
-use synod_testkit::view::Picture;
 
 pub mod clocks;
+mod picture;
 mod soak;
 pub mod spec;
 
@@ -23,13 +23,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Ntp.tla", spec::suite)
         .known_as("Network Time Protocol (NTP)", &["network-time-protocol", "clock-synchronization"])
-        .view(|p| {
-            if p.get("samples").exists() {
-                Picture::new("client").rows(p, &["local time=local", "offset=clock.offset", "next poll=next_poll"])
-            } else {
-                Picture::new("time server").row("state", "none")
-            }
-        })
+        .view(picture::draw)
 }
 
 systems! {
@@ -73,6 +67,9 @@ systems! {
     aging_falseticker: verified(21_320, aging_falseticker());
 }
 
+/// The drift that a client allows for, in parts per million.
+const DRIFT_PPM: u32 = 250_000;
+
 const CONTAINED: &str = "the interval contains the true time";
 const SYNCHRONIZED: &str = "the client gets synchronized";
 
@@ -109,7 +106,7 @@ impl<'a> Setup<'a> {
     fn bare(self) -> Ntp {
         let host = |oscillator| Host { oscillator, horizon: self.horizon };
         let poll = self.poll * Duration::from_millis(self.rate);
-        let client = Client::new((1..=self.offsets.len()).map(Id::from)).poll(poll).drift(250_000);
+        let client = Client::new((1..=self.offsets.len()).map(Id::from)).poll(poll).drift(DRIFT_PPM);
         let mut processes = vec![Stack::new(host(Oscillator::Client(self.rate)), Role::First(client))];
         let server = |&offset| Stack::new(host(Oscillator::Server { offset, ready: self.ready }), Role::Second(Server));
         processes.extend(self.offsets.iter().map(server));
