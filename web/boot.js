@@ -81,7 +81,7 @@ class LocalServer {
   /** @param {string} address */
   link(address) {
     if (address.startsWith("/.source/")) return `${address.slice(2)}.txt`;
-    if (address.startsWith("/algorithms")) return address.replace("/algorithms", "index.html");
+    if (/^\/algorithms($|#)/.test(address)) return address.replace("/algorithms", "index.html");
     return address.startsWith("/") ? `explorer.html?${address}` : address;
   }
 
@@ -106,22 +106,44 @@ async function compile(family) {
   return WebAssembly.compile(await new Response(body?.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer());
 }
 
+/** Returns the file that `web/build` has written for a script or a style sheet. @param {string | null} address */
+const assetFile = (address) => address?.replace(/^\/\.?/, "") ?? "";
+
+/** Shows a page of the module, with the addresses of this site. @param {Document} page @param {LocalServer} server */
+function show(page, server) {
+  for (const link of page.querySelectorAll("a[href]")) {
+    link.setAttribute("href", server.link(link.getAttribute("href") ?? ""));
+  }
+  for (const sheet of page.body.querySelectorAll("link")) sheet.href = assetFile(sheet.getAttribute("href"));
+  // A parsed script never runs, so each is replaced. The new ones run in the order that they would have had.
+  const parsed = [...page.querySelectorAll("script[src]:not([defer])"), ...page.querySelectorAll("script[defer]")];
+  const scripts = parsed.map((script) => {
+    script.remove();
+    return Object.assign(document.createElement("script"), {
+      src: assetFile(script.getAttribute("src")),
+      async: false,
+    });
+  });
+  document.title = page.title;
+  document.body.replaceChildren(...page.body.childNodes, ...scripts);
+  document.getElementById(location.hash.slice(1))?.scrollIntoView();
+}
+
 async function boot() {
   const [, first, second] = currentAddress().split(/[/?]/);
   if (!first) return location.replace("index.html");
-  const name = first === "lessons" ? `lessons/${second}` : first;
+  const isList = first === "algorithms" || first === "puzzles";
+  if (isList && !second) return location.replace(`index.html#${first}`);
+  const name = isList || first === "lessons" ? `${first}/${second}` : first;
   const family = new Map(Object.entries(await (await download("families.json")).json())).get(name);
-  if (!family) throw new Error(`There is no algorithm or lesson named “${name}”.`);
+  if (!family) throw new Error(`There is no algorithm, lesson or puzzle named “${name}”.`);
   const server = new LocalServer(await compile(family));
   let reply = await server.request("GET", currentAddress());
   if (reply.location) reply = await server.request("GET", reply.location);
   const page = new DOMParser().parseFromString(reply.body, "text/html");
   if (reply.status !== 200) throw new Error(page.getElementById("why")?.textContent ?? reply.body);
-  page.querySelector("script[src]")?.remove();
-  document.title = page.title;
   Reflect.set(globalThis, "synodServer", server);
-  const script = Object.assign(document.createElement("script"), { src: "page.js" });
-  document.body.replaceChildren(...page.body.childNodes, script);
+  show(page, server);
 }
 
 boot().catch((error) => document.getElementById("why")?.replaceChildren(error.message));

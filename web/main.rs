@@ -8,6 +8,7 @@ mod worker;
 use std::cell::{Cell, RefCell};
 use std::sync::LazyLock;
 use std::time::Duration;
+use synod_explorer::PAGES;
 use synod_explorer::families::*;
 use synod_models::{self as models, Algorithm};
 use synod_tool::embedded::Explorer;
@@ -15,7 +16,7 @@ use worker::Output;
 
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
 
-static EXPLORER: LazyLock<Explorer> = LazyLock::new(|| Explorer::new(algorithms(), models::lessons()));
+static EXPLORER: LazyLock<Explorer> = LazyLock::new(|| Explorer::with_pages(algorithms(), models::lessons(), &PAGES));
 
 thread_local! {
     /// The address of the running search's status.
@@ -67,8 +68,8 @@ fn algorithms() -> Vec<Algorithm> {
         "detector" detector labeled,
         "election" election labeled,
         "generals" generals generals,
-        "link" link labeled,
-        "mutex" mutex labeled,
+        "link" link link,
+        "mutex" mutex mutex,
         "register" register register,
         "replication" replication replication,
         "service" service labeled,

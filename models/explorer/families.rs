@@ -4,7 +4,7 @@ use crate::playgrounds;
 use synod_models::{Algorithm, Case};
 use synod_models_common::labels;
 
-/// Adds an algorithm's playground, its labels, and the mutants of its lessons.
+/// Adds an algorithm's playground, its labels, and the mutants of its lessons and puzzles.
 pub fn extend(algorithm: Algorithm) -> Algorithm {
     match algorithm.family {
         "broadcast" => broadcast(algorithm),
@@ -12,6 +12,8 @@ pub fn extend(algorithm: Algorithm) -> Algorithm {
         "consensus" => consensus(algorithm),
         "crdt" => crdt(algorithm),
         "generals" => generals(algorithm),
+        "link" => link(algorithm),
+        "mutex" => mutex(algorithm),
         "register" => register(algorithm),
         "replication" => replication(algorithm),
         "transaction" => transaction(algorithm),
@@ -21,12 +23,12 @@ pub fn extend(algorithm: Algorithm) -> Algorithm {
 
 /// Extends an algorithm of `synod::broadcast`.
 pub fn broadcast(algorithm: Algorithm) -> Algorithm {
-    with_playground(algorithm, &[("causal", playgrounds::causal::case)])
+    with_playground(with_mutants(algorithm), &[("causal", playgrounds::causal::case)])
 }
 
 /// Extends an algorithm of `synod::commit`.
 pub fn commit(algorithm: Algorithm) -> Algorithm {
-    with_playground(algorithm, &[("two_phase", playgrounds::two_phase::case)])
+    with_playground(with_mutants(algorithm), &[("two_phase", playgrounds::two_phase::case)])
 }
 
 /// Extends an algorithm of `synod::consensus`.
@@ -52,9 +54,19 @@ pub fn generals(algorithm: Algorithm) -> Algorithm {
     labeled(with_mutants(algorithm))
 }
 
+/// Extends an algorithm of `synod::link`.
+pub fn link(algorithm: Algorithm) -> Algorithm {
+    labeled(with_mutants(algorithm))
+}
+
+/// Extends an algorithm of `synod::mutex`.
+pub fn mutex(algorithm: Algorithm) -> Algorithm {
+    labeled(with_mutants(algorithm))
+}
+
 /// Extends an algorithm of `synod::register`.
 pub fn register(algorithm: Algorithm) -> Algorithm {
-    with_playground(algorithm, &[("abd", playgrounds::abd::case)])
+    with_playground(with_mutants(algorithm), &[("abd", playgrounds::abd::case)])
 }
 
 /// Extends an algorithm of `synod::replication`.

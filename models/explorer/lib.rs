@@ -1,13 +1,17 @@
-//! The playgrounds and topics of Synod's Explorer.
+//! The playgrounds, puzzles and topics of Synod's Explorer.
 //!
 //! This is a separate package so that `cargo run -- check` does not compile it.
 
 pub mod families;
 mod host;
+mod index;
+mod pages;
 mod playgrounds;
+pub mod puzzles;
 mod topics;
 
 pub use families::extend;
+pub use pages::PAGES;
 pub use topics::topics;
 
 /// Returns the text of a handler or a specification that a lesson links to.

@@ -3,7 +3,17 @@
 /// Returns each topic with the text and address of its lessons and systems, and with its other commands.
 pub fn topics() -> Vec<(String, Vec<(String, Option<String>)>)> {
     let rows = include_str!("../../docs/learn/topics.md").lines().filter(|line| line.contains("| [`"));
-    rows.map(|row| (without_links(row.split('|').nth(1).unwrap_or_default().trim()), links(row))).collect()
+    rows.map(|row| (title(row), links(row))).collect()
+}
+
+/// Returns the topic of a row, followed by the other terms that courses use for it.
+fn title(row: &str) -> String {
+    let topic = without_links(row.split('|').nth(1).unwrap_or_default().trim());
+    let mut terms = include_str!("terms.txt").lines().filter_map(|line| line.split_once(" = "));
+    match terms.find(|(start, _)| topic.starts_with(start)) {
+        Some((_, terms)) => format!("{topic}; also: {terms}"),
+        None => topic,
+    }
 }
 
 fn without_links(text: &str) -> String {

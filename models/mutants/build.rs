@@ -36,12 +36,23 @@ const ON_NODES: &[(&str, &str)] = &[
     ("uniform", "delivers_without_quorum"),
 ];
 
-/// The mutants that are built without the feature `all`.
+/// The mutants of the Explorer's lessons and puzzles, which are built without the feature `all`.
 const IN_LESSONS: &[&str] = &[
+    "abd/reads_without_writing_back.diff",
+    "causal/checks_fifo_order_only.diff",
     "commit_wait/no_commit_wait.diff",
+    "eager/relays_nothing.diff",
     "oral_messages/three_generals_relay.diff",
     "paxos/half_is_a_quorum.diff",
+    "paxos/proposer_ignores_earlier_votes.diff",
+    "paxos/vote_not_saved.diff",
     "raft/acknowledges_old_term_by_counting.diff",
+    "raft/commits_old_term_by_counting.diff",
+    "raft/vote_not_saved.diff",
+    "ricart_agrawala/timestamp_ties_not_broken.diff",
+    "rpc/late_duplicate_applied.diff",
+    "two_phase/aborts_in_doubt.diff",
+    "uniform/delivers_without_quorum.diff",
 ];
 
 /// The name of the copy that an algorithm's mutants share.

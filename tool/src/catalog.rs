@@ -1,5 +1,6 @@
 //! The names that the running program knows besides those of its algorithms.
 
+use crate::explore::embedded::Pages;
 use crate::nearest::plain;
 use std::sync::OnceLock;
 
@@ -30,6 +31,7 @@ pub struct Course {
     pub topics: fn() -> Vec<(String, Vec<(String, Option<String>)>)>,
     /// Returns the text of a file that a lesson links to.
     pub source: fn(&str) -> Option<&'static str>,
+    pub(crate) pages: Option<&'static dyn Pages>,
 }
 
 impl Course {
@@ -39,7 +41,12 @@ impl Course {
         topics: fn() -> Vec<(String, Vec<(String, Option<String>)>)>,
         source: fn(&str) -> Option<&'static str>,
     ) -> Self {
-        Course { extend, topics, source }
+        Course { extend, topics, source, pages: None }
+    }
+
+    /// Adds the course's own pages.
+    pub fn with_pages(self, pages: &'static dyn Pages) -> Self {
+        Course { pages: Some(pages), ..self }
     }
 }
 
@@ -52,6 +59,11 @@ pub fn set(catalog: Catalog) {
 
 pub fn get() -> Catalog {
     CATALOG.get().copied().unwrap_or_default()
+}
+
+/// Returns the pages that the program adds to the Explorer.
+pub fn pages() -> Option<&'static dyn Pages> {
+    get().course?.pages
 }
 
 /// Returns the systems of the topic with this name.

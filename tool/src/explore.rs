@@ -3,6 +3,7 @@
 
 pub mod embedded;
 pub mod export;
+mod extension;
 mod frames;
 #[cfg(not(target_family = "wasm"))]
 mod http;

@@ -7,6 +7,7 @@ mod files;
 mod play;
 #[path = "../tool/explorer/process.rs"]
 mod process;
+mod puzzles;
 mod site;
 
 use browser::Browser;

@@ -86,6 +86,28 @@ fn every_lesson_opens_from_the_one_before() {
 
 #[test]
 #[ignore = "needs the site"]
+fn every_puzzle_is_solved_by_its_hints_and_remembered() {
+    let (site, browser) = Site::serve();
+    browser.open(&format!("{}/", site.1));
+    super::puzzles::solve_all(&browser);
+}
+
+#[test]
+#[ignore = "needs the site"]
+fn the_index_leads_to_an_algorithm_s_systems_and_back() {
+    let (site, browser) = Site::serve();
+    browser.open(&format!("{}/", site.1));
+    browser.click("//div[@id='eager']/a");
+    browser.click("//li[@id='eager/no_faults']/a");
+    browser.expect("step-number", "Step");
+    browser.click("//a[. = 'Index']");
+    browser.find("//li[@id='eager/no_faults']");
+    browser.click("//a[. = 'Index']");
+    browser.find("//input[@id='search']");
+}
+
+#[test]
+#[ignore = "needs the site"]
 fn a_link_to_a_state_works_at_the_first_visit_and_play_survives_a_panic() {
     let (site, browser) = Site::serve();
     site.open(&browser, "raft/play/0/t0_put_x_7/n300?set=servers=3");

@@ -39,10 +39,15 @@ impl Explorer {
 #[test]
 fn one_explorer_serves_all_algorithms() {
     let explorer = Explorer::start("explore --addr 127.0.0.1:0");
-    let page = explorer.get("/");
-    for row in super::run("list --json").json() {
-        let system = row["system"].as_str().expect("a name");
-        assert!(page.contains(&format!("href=\"/{system}\"")), "{system}");
+    let index = explorer.get("/");
+    for rows in super::run("list --json").json().chunk_by(|one, next| one["name"] == next["name"]) {
+        let address = format!("/algorithms/{}", rows[0]["name"].as_str().expect("a name"));
+        assert!(index.contains(&format!("href=\"{address}\"")), "{address}");
+        let page = explorer.get(&address);
+        for row in rows {
+            let link = format!("class=\"name\" href=\"/{}\"", row["system"].as_str().expect("a name"));
+            assert!(page.contains(&link) && !index.contains(&link), "{link}");
+        }
     }
     assert!(
         explorer

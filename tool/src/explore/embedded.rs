@@ -1,8 +1,10 @@
-//! The Explorer without a server, for a WebAssembly module.
+//! The Explorer as a part of another program: with that program's pages, or without a server, in WebAssembly.
+
+pub use super::extension::{Content, Pages, frames};
 
 use super::routes::{Routes, json};
 use super::site::Site;
-use crate::catalog::{self, Catalog};
+use crate::catalog::{self, Catalog, Course};
 use crate::program::pass_views_to_mutants;
 use synod_testkit::{Algorithm, Lesson};
 
@@ -11,8 +13,18 @@ pub struct Explorer(Site);
 
 impl Explorer {
     /// Creates the only Explorer of this process.
-    pub fn new(mut algorithms: Vec<Algorithm>, lessons: &'static [Lesson]) -> Self {
-        catalog::set(Catalog { lessons, ..Catalog::default() });
+    pub fn new(algorithms: Vec<Algorithm>, lessons: &'static [Lesson]) -> Self {
+        Self::of(algorithms, Catalog { lessons, ..Catalog::default() })
+    }
+
+    /// Like [`Explorer::new`], with a course's own pages.
+    pub fn with_pages(algorithms: Vec<Algorithm>, lessons: &'static [Lesson], pages: &'static dyn Pages) -> Self {
+        let course = Course::new(|algorithm| algorithm, Vec::new, |_| None).with_pages(pages);
+        Self::of(algorithms, Catalog { lessons, course: Some(course), ..Catalog::default() })
+    }
+
+    fn of(mut algorithms: Vec<Algorithm>, catalog: Catalog) -> Self {
+        catalog::set(catalog);
         algorithms.iter_mut().for_each(pass_views_to_mutants);
         Explorer(Site::new(algorithms, None))
     }

@@ -1,4 +1,4 @@
-//! The index page, which lists the lessons and all algorithms.
+//! The index, which lists the lessons and all algorithms, and the page of each algorithm, which lists its systems.
 
 use super::layout::{self, Origin};
 use super::searches::{self, Known, Searches};
@@ -7,36 +7,58 @@ use crate::catalog::Course;
 use crate::output::program;
 use crate::select::{Chosen, full_name, titled};
 use crate::{catalog, lessons, text};
-use maud::{Markup, html};
+use maud::{Markup, PreEscaped, html};
 use synod_testkit::{Algorithm, Case, Expectation, Lesson, view};
 
-/// The lessons, and the algorithms by family, each with its guarantee and its systems.
+/// The lessons, what a course adds, and the algorithms by family.
 pub fn page(algorithms: &[Algorithm], searches: &Searches) -> Markup {
+    let pages = catalog::pages();
     let content = html! {
-        p.introduction {
-            "Each algorithm below is model-checked in several systems: a few processes, a network and a fault model. \
-             Verdicts in italics are " em { "expected" } ", and not checked yet. Opening a system checks it, unless \
-             it is large."
-        }
-        @for family in algorithms.chunk_by(|one, other| one.family == other.family) {
-            @let heading = if family[0].family.is_empty() { "algorithms" } else { family[0].family };
-            section aria-labelledby=(heading) {
-                h2 id=(heading) { (heading) }
-                @for algorithm in family { (entry(algorithm, searches)) }
+        @if let Some(pages) = pages { (PreEscaped(pages.sections())) }
+        (playgrounds(algorithms))
+        section id="algorithms" {
+            h2 { "Algorithms" }
+            // A program with one algorithm needs no list of them.
+            @if let [algorithm] = algorithms {
+                (entry(algorithm))
+                (systems(algorithm, searches))
+            } @else {
+                @for family in algorithms.chunk_by(|one, other| one.family == other.family) {
+                    section {
+                        @if !family[0].family.is_empty() { h3 id=(family[0].family) { (family[0].family) } }
+                        @for algorithm in family { (entry(algorithm)) }
+                    }
+                }
             }
         }
         @if let Some(course) = catalog::get().course { (topics(&course)) }
     };
-    index(Origin::Server, &playgrounds(algorithms), &Vec::from_iter(catalog::get().lessons), &content)
+    let introduction = PreEscaped(pages.map(|pages| pages.introduction()).unwrap_or_default());
+    index(Origin::Server, &introduction, &Vec::from_iter(catalog::get().lessons), &content)
+}
+
+/// The page of an algorithm, with its systems and their verdicts.
+pub fn of_algorithm(algorithm: &Algorithm, searches: &Searches) -> Markup {
+    let content = html! {
+        main.text {
+            nav { a href="/algorithms" { "Index" } }
+            h1 { (algorithm.usual_name()) }
+            p { (algorithm.summary) }
+            (systems(algorithm, searches))
+        }
+    };
+    layout::page(Origin::Server, &format!("{} – Synod Explorer", algorithm.name), &content)
 }
 
 fn playgrounds(algorithms: &[Algorithm]) -> Markup {
     html! {
-        section hidden[catalog::get().course.is_none()] {
+        section id="playgrounds" hidden[catalog::get().course.is_none()] {
             h2 { "Playgrounds" }
             div.cards.small {
                 @for it in algorithms.iter().filter(|it| it.systems.iter().any(is_playground)) {
-                    a href={ "/" (it.name) } data-names=(it.usual_name()) { strong { (it.usual_name()) } }
+                    a.playground href={ "/" (it.name) } data-names={ "playground " (it.usual_name()) } {
+                        strong { (it.usual_name()) }
+                    }
                 }
             }
         }
@@ -49,7 +71,7 @@ fn is_playground(case: &Case) -> bool {
 
 fn topics(course: &Course) -> Markup {
     html! {
-        section {
+        section id="topics" {
             h2 { "Textbook topics" }
             @for (topic, links) in (course.topics)() {
                 p.topic data-names=(topic) {
@@ -80,20 +102,22 @@ pub fn exported(lessons: &[&Lesson], counterexamples: &[Chosen<'_>]) -> Markup {
     index(Origin::File, &html! {}, lessons, &content)
 }
 
-fn index(origin: Origin, first: &Markup, lessons: &[&Lesson], content: &Markup) -> Markup {
+fn index(origin: Origin, introduction: &Markup, lessons: &[&Lesson], content: &Markup) -> Markup {
     let content = html! {
         main.text {
             h1 { "Synod Explorer" }
+            (introduction)
             p role="search" {
                 input id="search" type="search" aria-label="Search" placeholder="Search by name or topic";
                 " " small id="matches" role="status" {}
             }
-            (first)
-            @for (index, lessons) in lessons.chunk_by(|one, next| one.chapter == next.chapter).enumerate() {
-                section {
-                    @let chapter = lessons[0].chapter;
-                    h2 { @if chapter.is_empty() { "Lessons" } @else { (index + 1) ". " (chapter) } }
-                    div.cards { @for lesson in lessons { (card(origin, lesson)) } }
+            section id="lessons" hidden[lessons.is_empty()] {
+                h2 { "Lessons" }
+                @for (index, lessons) in lessons.chunk_by(|one, next| one.chapter == next.chapter).enumerate() {
+                    section {
+                        @if !lessons[0].chapter.is_empty() { h3 { (index + 1) ". " (lessons[0].chapter) } }
+                        div.cards { @for lesson in lessons { (card(origin, lesson)) } }
+                    }
                 }
             }
             (content)
@@ -114,29 +138,38 @@ fn card(origin: Origin, lesson: &Lesson) -> Markup {
     }
 }
 
-fn entry(algorithm: &Algorithm, searches: &Searches) -> Markup {
+fn entry(algorithm: &Algorithm) -> Markup {
+    let count = algorithm.systems.iter().filter(|case| !is_playground(case)).count();
+    let mut names = [&[algorithm.name, algorithm.usual_name(), algorithm.family], &algorithm.aliases()[..]].concat();
+    let is_shown = |systems: &[&str]| systems.iter().any(|it| it.starts_with(&full_name(algorithm, "")));
+    names.extend(catalog::get().topics.iter().filter(|(_, systems)| is_shown(systems)).map(|(topic, _)| *topic));
+    html! {
+        div.algorithm id=(algorithm.name) data-names=(names.join(" ")) data-family=(algorithm.family) {
+            a.name href={ "/algorithms/" (algorithm.name) } { (algorithm.name) }
+            @if algorithm.usual_name() != algorithm.name { " – " (algorithm.usual_name()) }
+            " " small { (text::counted(count as u64, "system")) }
+            span.about { (algorithm.summary) }
+        }
+    }
+}
+
+fn systems(algorithm: &Algorithm, searches: &Searches) -> Markup {
     let (holds, fails): (Vec<_>, Vec<_>) = algorithm
         .systems
         .iter()
         .filter(|case| !is_playground(case))
         .partition(|case| case.expects == Expectation::Verified);
-    let mut names = [&[algorithm.name, algorithm.usual_name(), algorithm.family], &algorithm.aliases()[..]].concat();
-    let is_shown = |systems: &[&str]| systems.iter().any(|it| it.starts_with(&full_name(algorithm, "")));
-    names.extend(catalog::get().topics.iter().filter(|(_, systems)| is_shown(systems)).map(|(topic, _)| *topic));
     html! {
-        details.algorithm id=(algorithm.name) data-names=(names.join(" ")) data-family=(algorithm.family) {
-            summary {
-                strong { (algorithm.name) }
-                @if algorithm.usual_name() != algorithm.name { " – " (algorithm.usual_name()) }
-                " " small { (text::counted((holds.len() + fails.len()) as u64, "system")) }
-                span.about { (algorithm.summary) }
-            }
-            p { a href={ "/" (algorithm.name) } { "Play with " (algorithm.usual_name()) } }
-            ul.systems { @for case in holds { (system(algorithm, case, searches)) } }
-            @if !fails.is_empty() {
-                h3 { "What it does not guarantee" }
-                ul.systems { @for case in fails { (system(algorithm, case, searches)) } }
-            }
+        p { a href={ "/" (algorithm.name) } { "Play with " (algorithm.usual_name()) } }
+        p.introduction {
+            "The algorithm is model-checked in the systems below. Each has a few processes, a network and a fault \
+             model. Verdicts in italics are " em { "expected" } ", and not checked yet. Opening a system checks it, \
+             unless it is large."
+        }
+        ul.systems { @for case in holds { (system(algorithm, case, searches)) } }
+        @if !fails.is_empty() {
+            h2 { "What it does not guarantee" }
+            ul.systems { @for case in fails { (system(algorithm, case, searches)) } }
         }
     }
 }

@@ -2,8 +2,9 @@
 //!
 //! | path | response |
 //! | --- | --- |
-//! | `/` | the system that the command names, or else all algorithms |
-//! | `/algorithms` | all algorithms |
+//! | `/` | the system that the command names, or else the index |
+//! | `/algorithms` | the index |
+//! | `/algorithms/NAME` | the systems of an algorithm |
 //! | `/NAME/SYSTEM/0/3/1` | the state at the end of a run, given by the index of the initial state and each [`Move`] |
 //! | `…?at=1` | the state after the first step of that run |
 //! | `/NAME/SYSTEM?run=2` | a redirect to the end of a shortest run that decides the third property |
@@ -13,7 +14,10 @@
 //! | `/NAME/SYSTEM/.frames/0/3?from=1&until=900` | the states from step 1 on, and the events up to 900 µs |
 //! | `/.thumbnails/LESSON.svg`, `/.source/PATH` | a lesson's thumbnail, and a file that it links to |
 //! | `/NAME/SYSTEM/.states/0/3`, `/NAME/SYSTEM/.status` | the interface of stateright's Explorer, as JSON |
+//!
+//! A course may add [its own](super::extension::Pages).
 
+use super::extension::Content;
 use super::frames::Frame;
 use super::routes::{Answer, Response, Routes, TIMEOUT, asked, content, html, json, parameter, plain, redirect};
 use super::searches::{Searches, properties};
@@ -21,7 +25,7 @@ use super::status::Status;
 use super::subject::{FRAMES_MAX, Subject, address};
 use super::{index, stateright, thumbnail};
 use crate::exit::Refusal;
-use crate::{catalog, lessons};
+use crate::{catalog, lessons, select};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use synod_testkit::run::Move;
@@ -43,8 +47,15 @@ pub struct Site {
 
 impl Routes for Site {
     fn get(&self, path: &[&str], query: &str) -> Answer {
+        if let Some(content) = catalog::pages().and_then(|pages| pages.get(&self.algorithms, path)) {
+            return content.map(Content::into_response);
+        }
         match (path, &self.start) {
             ([""], None) | (["algorithms"], _) => Ok(html(&index::page(&self.algorithms, &self.searches))),
+            (["algorithms", name], _) => {
+                let algorithm = select::first_system(&self.algorithms, name)?.algorithm;
+                Ok(html(&index::of_algorithm(algorithm, &self.searches)))
+            }
             ([""], Some(start)) => self.page(&*self.subject(start, query)?, &[], query),
             ([".thumbnails", file], _) => self.thumbnail(file.trim_end_matches(".svg")),
             ([".source", path @ ..], _) => {
@@ -206,7 +217,9 @@ mod tests {
     #[test]
     fn pages_lead_to_the_runs_that_decide_properties() {
         let site = Site::new(samples::algorithms(), None);
-        for address in ["/", "/algorithms", "/flood/fails", "/flood/fails/0/0?at=0", "/page.css", "/page.js"] {
+        for address in
+            ["/", "/algorithms", "/algorithms/flood", "/flood/fails", "/flood/fails/0/0?at=0", "/page.css", "/page.js"]
+        {
             assert_eq!(get(&site, address), (200, String::new()), "{address}");
         }
         assert_eq!(get(&site, "/flood"), (303, "/flood/holds".to_string()));
@@ -220,6 +233,7 @@ mod tests {
         let site = Site::new(samples::algorithms(), None);
         for address in [
             "/flod",
+            "/algorithms/flod",
             "/flood/fail",
             "/flood/fails/0/99",
             "/flood/fails/1",

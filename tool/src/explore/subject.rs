@@ -80,7 +80,7 @@ impl Subject {
             Some((lesson, ..)) => (lesson.title.to_string(), describe(lesson)),
             None => (self.title(), self.case.about.to_string()),
         };
-        let home = if self.lesson.is_some() { "/algorithms".to_string() } else { format!("/algorithms#{}", self.name) };
+        let home = self.home();
         let whole = self.lesson.as_ref().map_or(0, |(_, run, _)| run.path.len());
         let mut page = Page::since(&title, &about, run, run.path.len().saturating_sub(FRAMES_MAX.max(whole)));
         page.links = self.lesson.as_ref().map(|(lesson, ..)| links(lesson)).unwrap_or_default();
@@ -91,6 +91,15 @@ impl Subject {
         let Subject { name, system, siblings, .. } = self;
         page.live = Some(Live { name, parameters: parameters.collect(), system, siblings, status });
         page.html()
+    }
+
+    /// Returns the address of the page that lists this subject.
+    fn home(&self) -> String {
+        if self.lesson.is_some() || view::playground(&self.case.system).is_some() {
+            return "/algorithms".to_string();
+        }
+        let algorithm = self.name.split('/').next().unwrap_or_default();
+        format!("/algorithms/{algorithm}#{}", self.name)
     }
 }
 

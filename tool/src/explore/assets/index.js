@@ -4,14 +4,16 @@
 function filterIndex(query) {
   /** @type {(text: string) => string[]} */
   const words = (text) => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+  // A plural finds its singular too.
+  const wanted = words(query).map((word) => word.replace(/(?<=....)s$/, ""));
   for (const entry of document.querySelectorAll("[data-names]")) {
     const names = words(entry.getAttribute("data-names") ?? "");
-    entry.toggleAttribute("hidden", !words(query).every((word) => names.some((name) => name.startsWith(word))));
+    entry.toggleAttribute("hidden", !wanted.every((word) => names.some((name) => name.startsWith(word))));
   }
   for (const section of document.querySelectorAll("section")) {
     section.hidden = !section.querySelector("[data-names]:not([hidden])");
   }
-  byId("matches").textContent = ["lesson", "algorithm", "counterexample", "topic"]
+  byId("matches").textContent = ["lesson", "puzzle", "playground", "algorithm", "counterexample", "topic"]
     .filter((kind) => document.querySelector(`.${kind}`))
     .map((kind) => counted(document.querySelectorAll(`.${kind}:not([hidden])`).length, kind))
     .join(", ");
