@@ -36,8 +36,8 @@ pub fn sections() -> Markup {
             h2 { "Assignments" }
             p.summary.assignments data-names="assignments homework exercises labs grading" {
                 "An assignment is a Rust crate with a problem statement, a skeleton and tests, from perfect links to \
-                 Raft. In a checkout of Synod, " code { "cargo run -- assignment" } " lists them and creates one. "
-                code { "cargo test" } " grades your solution, and prints a run in which it fails. The manual's page "
+                 Raft. In a checkout of Synod, " code { "cargo run -- assignment" } " lists them, and creates the one \
+                 that you name. " code { "cargo test" } " grades your solution, and prints any run in which it fails. "
                 code { "docs/learn/assignments.md" } " has the details."
             }
         }

@@ -96,3 +96,11 @@ fn the_index_leads_to_each_part_and_finds_the_words_of_courses() {
         assert!(browser.text("//p[@class='topic'][not(@hidden)]").starts_with(topic), "{query}");
     }
 }
+
+#[test]
+fn a_link_to_a_system_in_the_index_opens_its_algorithm_s_page() {
+    let explorer = Explorer::start("explore --addr 127.0.0.1:0");
+    let browser = open(&explorer, "algorithms#eager/no_faults");
+    browser.find("//li[@id='eager/no_faults']");
+    assert_eq!(browser.evaluate("location.pathname"), "/algorithms/eager");
+}

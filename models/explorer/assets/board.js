@@ -58,23 +58,32 @@ function logIndices({ processes }) {
   return Array.from({ length }, (_, offset) => first + offset);
 }
 
-/** Returns a row for each message to a process that can make a difference. @param {Game} game @param {number} id */
+/** Returns the messages to a process. Those without a move share one line. @param {Game} game @param {number} id */
 function inbox(game, id) {
-  const rows = game.frame.messages.flatMap((message, index) => {
+  const rows = [];
+  const idle = new Set();
+  for (const [index, message] of game.frame.messages.entries()) {
+    const moves = game.choices.filter((choice) => choice.messages.includes(index));
     // Equal messages share their moves, which the first of them shows.
-    const moves = game.choices.filter((choice) => choice.messages[0] === index);
+    if (message.to !== id || moves.some((choice) => choice.messages[0] !== index)) continue;
     const obstacle = obstacleOf(game.frame, message);
-    if (message.to !== id || !moves.length && (!obstacle || message.duplicate)) return [];
-    const origin = `from p${message.from}${message.duplicate ? ", delivered before" : ""}`;
-    return html(
-      "div",
-      { class: "letter", title: message.text },
-      html("span", {}, message.label, " ", html("small", {}, origin)),
-      ...moves.map((choice) => moveButton(game, choice)),
-      obstacle && html("small", { class: "bad" }, obstacle),
-    );
-  });
+    if (moves.length || obstacle && !message.duplicate) rows.push(messageRow(game, message, moves, obstacle));
+    else idle.add(`${message.label} from p${message.from}`);
+  }
+  if (idle.size) rows.push(html("p", { class: "idle" }, `In flight, but no move now: ${[...idle].join("; ")}`));
   return rows.length ? [html("h3", {}, `Messages to p${id}`), ...rows] : [];
+}
+
+/** @param {Game} game @param {Message} message @param {Choice[]} moves @param {string} obstacle */
+function messageRow(game, message, moves, obstacle) {
+  const origin = `from p${message.from}${message.duplicate ? ", delivered before" : ""}`;
+  return html(
+    "div",
+    { class: "letter", title: message.text },
+    html("span", {}, message.label, " ", html("small", {}, origin)),
+    ...moves.map((choice) => moveButton(game, choice)),
+    obstacle && html("small", { class: "bad" }, obstacle),
+  );
 }
 
 /** @param {Frame} frame @param {Message} message */

@@ -2,9 +2,9 @@
 
 /**
  * @typedef {[string, string][]} Effects
- * @typedef {{path: string, lines: [string, string][]}} Excerpt
+ * @typedef {{path: string, lines: [string, string][]}} FaultyCode
  * @typedef {{step: number, faulty: Effects, real: Effects}} Difference
- * @typedef {{text: string, excerpt: Excerpt, difference: Difference | null}} Explanation
+ * @typedef {{text: string, excerpt: FaultyCode, difference: Difference | null}} Explanation
  */
 
 /** @param {Game} game */
@@ -28,10 +28,13 @@ function drawExplanation(game) {
 
 /**
  * Returns the lines with this sign, marked, among those that both versions have.
- * @param {Excerpt} excerpt @param {string} sign
+ * @param {FaultyCode} excerpt @param {string} sign
  */
 function codeLines({ lines }, sign) {
   const shown = lines.filter(([its]) => its === sign || its === " ");
+  if (!shown.some(([its]) => its === sign)) {
+    shown.splice(lines.findIndex(([its]) => its !== " "), 0, [sign, "(this code is missing)"]);
+  }
   return html("pre", {}, ...shown.map(([its, line]) => html(its === " " ? "span" : "mark", {}, `${line}\n`)));
 }
 
@@ -39,7 +42,7 @@ function codeLines({ lines }, sign) {
 function comparison(game, { step, faulty, real }) {
   /** @type {(effects: Effects) => HTMLElement} */
   const list = (effects) =>
-    html("pre", {}, effects.map(([kind, text]) => `${kind}: ${text}`).join("\n") || "(nothing of this)");
+    html("pre", {}, effects.map(([kind, text]) => `${kind}: ${text}`).join("\n") || "(none of these effects)");
   const heading = `With your moves, the real algorithm first reacts differently in step ${step}: `;
   return [html("h3", {}, heading, describeStep(game, step)), sideBySide(list(faulty), list(real))];
 }

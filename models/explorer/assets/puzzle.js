@@ -53,10 +53,15 @@ class Game {
   completeFrames() {
     for (const [at, frame] of this.frames.entries()) {
       frame.processes = frame.processes.map((process, id) => process ?? this.frames[at - 1].processes[id]);
-      const caption = frame.step && this.caption(frame.step);
-      // The diagram would write "timer" before a timeout's caption.
-      if (frame.step && caption) frame.step = { ...frame.step, kind: "request", label: caption };
+      frame.step &&= this.named(frame.step);
     }
+  }
+
+  /** Returns a step with the name that its button had, unless it has a message. @param {Step} step */
+  named(step) {
+    const label = step.arrow ? undefined : this.caption(step) ?? MOVE_NAMES[step.kind];
+    // The diagram would write "timer" before a timeout's caption.
+    return label ? { ...step, label, kind: step.kind === "timeout" ? "request" : step.kind } : step;
   }
 
   /** @param {number[]} moves */

@@ -47,5 +47,7 @@ fn same_step(real: &Moment, mutant: &Moment, step: &AnyStep) -> Option<usize> {
 }
 
 fn except(effects: &[(&'static str, String)], others: &[(&'static str, String)]) -> Vec<(&'static str, String)> {
-    effects.iter().filter(|effect| !others.contains(effect)).cloned().collect()
+    let own = effects.iter().filter(|effect| !others.contains(effect));
+    // The effect that such a remark refers to may be one that both have.
+    own.map(|(kind, text)| (*kind, text.trim_end_matches(" (as above)").to_string())).collect()
 }

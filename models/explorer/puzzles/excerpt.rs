@@ -23,8 +23,8 @@ impl Excerpt {
                 Excerpt { path, lines: lines.map(|line| (' ', line)).collect() }
             }
         };
-        // These comments are for contributors.
-        excerpt.lines.retain(|(_, line)| !line.contains("// Without this:") && !line.is_empty());
+        // These comments name mutants, or belong to lines outside the excerpt.
+        excerpt.lines.retain(|(_, line)| !line.trim_start().starts_with("// ") && !line.is_empty());
         // A hunk's context may begin with the end of another block.
         if excerpt.lines.first().is_some_and(|(sign, line)| *sign == ' ' && line.trim() == "}") {
             excerpt.lines.remove(0);

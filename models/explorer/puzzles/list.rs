@@ -41,9 +41,9 @@ pub const PUZZLES: &[Puzzle] = &[
         system: "eager/two_messages",
         flaw: bug!("eager", "relays_nothing"),
         property: "agreement",
-        story: "Reliable broadcast promises that if one live process delivers a message to its application, all live \
-                processes do. Here the sender sends its message to every process, and that is all. You may crash a \
-                process. Its messages that are still in flight then need not arrive.",
+        story: "Reliable broadcast promises that if one live process delivers a message to its application (⇒ \
+                Deliver), all live processes do. Here the sender sends its message to every process, and that is all. \
+                You may crash a process. Its messages that are still in flight then need not arrive.",
         goal: "Make one live process deliver a message that another live process will never get.",
         opening: &[],
         without: &[],
@@ -60,8 +60,8 @@ pub const PUZZLES: &[Puzzle] = &[
         flaw: bug!("causal", "checks_fifo_order_only"),
         property: "causal order",
         story: "Causal broadcast promises that no process delivers a message before those that its sender had already \
-                seen. Each message carries a vector clock that lists them. This version keeps each sender's messages \
-                in order, but has a bug.",
+                delivered. A vector clock counts them: “2 after [1]” is message 2, which depends on one message from \
+                p0. Processes also relay what they receive. This version misreads the clock.",
         goal: "Make a process deliver a message before one that the message's sender had already delivered.",
         opening: &[],
         without: &["stop"],
@@ -99,7 +99,7 @@ pub const PUZZLES: &[Puzzle] = &[
                 replica, except those that the writer suspects of having crashed. Begin by partitioning the network.",
         goal: "Complete a write, and then make a read miss it.",
         opening: &[],
-        without: &[],
+        without: &["TakeBack"],
         captions: &[("Make(p2)", "Suspect p2 of having crashed")],
         explanation: "The isolated replica answers from its own copy, and cannot learn of the write. To be consistent, \
                       either the read or the write would have to wait for the partition to heal. This is the CAP \
@@ -112,13 +112,13 @@ pub const PUZZLES: &[Puzzle] = &[
         system: "ricart_agrawala/repeated_requests",
         flaw: bug!("ricart_agrawala", "timestamp_ties_not_broken"),
         property: "mutual exclusion",
-        story: "In the algorithm of Ricart and Agrawala, a process asks all others for the lock, with a Lamport \
-                timestamp. A process that wants the lock itself withholds its reply if its own request is earlier. \
-                This version compares the requests carelessly.",
+        story: "In the algorithm of Ricart and Agrawala, a process asks all others for the lock: Ask(1) is a request \
+                with Lamport timestamp 1. They reply with Agree, but a process that wants the lock itself waits if its \
+                own request is earlier. This version compares the requests carelessly.",
         goal: "Make both processes hold the lock at once.",
         opening: &[],
         without: &[],
-        captions: &[],
+        captions: &[("to Enter", "Request the lock"), ("to Leave", "Release the lock")],
         explanation: "Concurrent requests can have the same Lamport timestamp. Neither is then earlier, and both \
                       processes reply. The real algorithm breaks the tie by process ID, so exactly one request is \
                       earlier, and its process withholds the reply until it releases the lock.",
@@ -130,10 +130,10 @@ pub const PUZZLES: &[Puzzle] = &[
         system: "rpc/client_recovers",
         flaw: bug!("rpc", "late_duplicate_applied"),
         property: "at-most-once execution",
-        story: "A client makes two remote procedure calls. The server caches each response, and answers a duplicate \
-                from that cache. It discards a response once a later call shows that the client has received it. You \
-                may deliver a message as often as you like.",
-        goal: "Make the server execute the same call twice.",
+        story: "The client p1 makes two remote procedure calls, one after the other. The server p0 caches each \
+                response, and answers a duplicate from that cache. It discards a response once a later call shows \
+                that the client has received it. The network may duplicate messages.",
+        goal: "Make the server run the same command twice.",
         opening: &[],
         without: &["crash"],
         captions: &[],
@@ -148,9 +148,9 @@ pub const PUZZLES: &[Puzzle] = &[
         system: "two_phase/coordinator_crash_blocks",
         flaw: limit!("src/commit/two_phase/participant.rs", "/// Asks the coordinator for the decision while", 5),
         property: "termination",
-        story: "In two-phase commit, the coordinator asks each participant to prepare, collects their votes, and \
-                announces commit or abort. You choose the votes, and may crash the coordinator permanently. Its \
-                messages that are still in flight then need not arrive.",
+        story: "In two-phase commit, the coordinator asks each participant to prepare the transaction (here named \
+                p0.0), collects their votes, and announces commit or abort. You choose the votes, and may crash the \
+                coordinator permanently. Its messages that are still in flight then need not arrive.",
         goal: "Leave a participant that can never decide, after both have voted.",
         opening: &[],
         // Each retransmission would put another copy in flight.
@@ -172,7 +172,7 @@ pub const PUZZLES: &[Puzzle] = &[
                 aborts otherwise. You decide when each suspects the other, as in a partition.",
         goal: "Make one process commit the transaction and the other abort it.",
         opening: &[],
-        without: &[],
+        without: &["TakeBack"],
         captions: &[
             ("Make(p0)", "Suspect p0 of having crashed"),
             ("Make(p1)", "Suspect p1 of having crashed"),
@@ -225,10 +225,11 @@ pub const PUZZLES: &[Puzzle] = &[
         system: "paxos/two_ballots",
         flaw: bug!("paxos", "proposer_ignores_earlier_votes"),
         property: "agreement",
-        story: "In Paxos, a proposer collects promises for its ballot from a majority (Prepare), and then votes for a \
-                value (Accept). Every process is an acceptor, and answers itself at once. This Paxos has a bug in how \
-                a proposer picks its value. A message that you never deliver is lost.",
-        goal: "Make two processes decide different values.",
+        story: "In Paxos, a proposer collects promises for its ballot from a majority (Prepare), then votes for a \
+                value (Accept), and then decides. “2.p1” is ballot 2 of p1. Every process is an acceptor, and answers \
+                itself at once. This Paxos has a bug in how a proposer picks its value. A message that you never \
+                deliver is lost.",
+        goal: "Make the two proposers decide different values.",
         opening: &[],
         without: &["crash", "Decided"],
         captions: &[],
@@ -245,7 +246,7 @@ pub const PUZZLES: &[Puzzle] = &[
         property: "agreement",
         story: "This Paxos picks values correctly, but its acceptors do not write everything to disk. You may crash \
                 and restart p2, which then remembers only what it has saved. p0 has started the first ballot.",
-        goal: "Make two processes decide different values.",
+        goal: "Make the two proposers decide different values.",
         opening: &[("request p0", "")],
         without: &["crash p0", "crash p1", "Decided"],
         captions: &[],
@@ -301,7 +302,7 @@ pub const PUZZLES: &[Puzzle] = &[
 const TWO_PHASE: &[(&str, &str)] = &[
     ("to Commit", "Start the transaction"),
     ("times out: Votes", "Stop waiting for votes"),
-    ("times out: Unvoted", "Stop waiting for its application's vote"),
+    ("times out: Unvoted", "Time out before voting"),
     ("times out: Doubt", "Time out waiting for the decision"),
     ("times out: Acknowledgements", "Send the decision again"),
 ];

@@ -1,4 +1,4 @@
-// The search of the index page.
+// The search of the index page, and its links to systems.
 
 /** Shows the entries for which every word of the query begins one of their words. @param {string} query */
 function filterIndex(query) {
@@ -18,3 +18,13 @@ function filterIndex(query) {
     .map((kind) => counted(document.querySelectorAll(`.${kind}:not([hidden])`).length, kind))
     .join(", ");
 }
+
+/** Sends a link to `/algorithms#NAME/SYSTEM` on to the algorithm's page, which lists that system. */
+function followSystemLink() {
+  const name = location.hash.slice(1);
+  if (!name.includes("/") || document.getElementById(name)) return;
+  const link = document.getElementById(name.split("/")[0])?.querySelector("a.name");
+  if (link) location.replace(`${link.getAttribute("href")}#${name}`);
+}
+
+if (byId("search")) followSystemLink();
