@@ -21,14 +21,16 @@ python_checks() {
         PYTHONPATH=$scratch/python python3 -m mypy --strict --cache-dir "$scratch/mypy" --scripts-are-modules "${files[@]}"
 }
 
-# The Explorer's files form one script, so they are linted and type-checked together.
+# The files of the Explorer and its puzzles share one scope, so they are linted and type-checked together.
 script_checks() {
     local deno=$scratch/deno/bin/deno script=$scratch/explorer.js assets=tool/src/explore/assets
+    local puzzles=(models/explorer/assets/*.js)
     local -x DENO_DIR=$scratch/deno/cache DENO_NO_UPDATE_CHECK=1
     pip install --quiet --target "$scratch/deno" deno==2.9.9 || return 1
     echo '{"compilerOptions": {"checkJs": true, "lib": ["dom", "dom.iterable", "es2023"]}}' >"$scratch/deno.json"
     grep -o '[a-z]*\.js")' tool/src/explore/layout.rs | sed "s|\(.*\)\")|$assets/\1|" | xargs cat >"$script" &&
-        "$deno" fmt --check --line-width 120 "$assets"/*.js web/*.js &&
+        cat "${puzzles[@]}" >>"$script" &&
+        "$deno" fmt --check --line-width 120 "$assets"/*.js "${puzzles[@]}" web/*.js &&
         "$deno" lint "$script" web/*.js && "$deno" check --config "$scratch/deno.json" "$script" web/*.js
 }
 

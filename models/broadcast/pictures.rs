@@ -1,28 +1,37 @@
 //! The pictures that several algorithms or playgrounds share.
 
-use synod_models_common::pictures::{each, vector_clock};
+use synod_models_common::pictures::{each, processes, vector_clock};
 use synod_testkit::view::{Field, Picture, Process};
 
 pub fn eager(p: &Process<'_>) -> Picture {
-    delivered(Picture::new("member").rows(p, &["broadcasts=broadcast"]), p)
+    delivered(Picture::new("member").rows(p, &["messages broadcast=broadcast"]), p)
 }
 
 pub fn uniform(p: &Process<'_>) -> Picture {
     // The key is the text of a message, whose last field is the payload.
     let row = |it: Field<'_>| {
         let payload = it.key().rsplit("payload: ").next().unwrap_or_default().trim_end_matches([' ', '}']);
-        vec![payload.to_string(), each(it, &|id| format!("p{id}")).join(", ")]
+        vec![payload.to_string(), processes(it)]
     };
     delivered(Picture::new("member"), p).table(&["undelivered", "known to be at"], each(p.get("pending"), &row))
 }
 
-/// Adds the number of messages that were delivered from each sender.
-pub fn delivered(picture: Picture, p: &Process<'_>) -> Picture {
-    let cell = |sender: Field<'_>| {
-        let count = sender.get("below").number().unwrap_or(0) + sender.get("above").items().len();
-        (count > 0).then(|| (format!("{count} from {}", sender.key()), 3))
+/// Adds the number of messages that were delivered.
+fn delivered(picture: Picture, p: &Process<'_>) -> Picture {
+    let count = |sender: Field<'_>| sender.get("below").number().unwrap_or(0) + sender.get("above").items().len();
+    picture.row("messages delivered", each(p.get("delivered"), &count).iter().sum::<usize>())
+}
+
+pub fn bracha(p: &Process<'_>) -> Picture {
+    let voters = |votes: Field<'_>| {
+        each(votes.item(0), &|it| format!("{} from {}", it.item(0), processes(it.item(1)))).join("; ")
     };
-    picture.log("messages delivered", each(p.get("delivered"), &cell).into_iter().flatten().collect(), &[])
+    let delivered: usize = each(p.get("complete"), &|it| it.get("next").number().unwrap_or(0)).iter().sum();
+    let mut picture = Picture::new("member").row("messages delivered", delivered);
+    for broadcast in p.get("pending").items() {
+        picture = picture.row("Echo", voters(broadcast.get("echoes"))).row("Ready", voters(broadcast.get("readies")));
+    }
+    picture
 }
 
 pub fn causal(p: &Process<'_>) -> Picture {

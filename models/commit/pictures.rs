@@ -1,6 +1,6 @@
 //! The pictures that several algorithms or playgrounds share.
 
-use synod_models_common::pictures::each;
+use synod_models_common::pictures::{each, processes};
 use synod_testkit::view::{Field, Picture, Process};
 
 pub fn two_phase(p: &Process<'_>) -> Picture {
@@ -22,7 +22,7 @@ pub fn two_phase(p: &Process<'_>) -> Picture {
     let mut picture = Picture::new("coordinator").log("decisions", decisions, &[]);
     for round in p.get("rounds").items() {
         let votes = each(round.get("votes"), &|vote| format!("{} {vote}", vote.key()));
-        picture = picture.row("votes", votes.join(", ")).rows(&round, &["awaits acks from=waiting"]);
+        picture = picture.row("votes", votes.join(", ")).row("awaits acks from", processes(round.get("waiting")));
     }
     if own.is_empty() { picture } else { picture.log("local state", own, &[]) }
 }
@@ -41,5 +41,5 @@ pub fn three_phase(p: &Process<'_>) -> Picture {
     };
     Picture::new(if p.id() != 0 && p.get("last").is_empty() { "participant" } else { "coordinator" })
         .log("transactions", each(p.get("records"), &cell), &[])
-        .rows(p, &["suspects=stopped"])
+        .row("suspects", processes(p.get("stopped")))
 }

@@ -16,6 +16,8 @@ fn of(algorithm: &Algorithm) -> fn(Field<'_>) -> Option<String> {
         (_, "pbft") => pbft,
         (_, "dynamo") => dynamo,
         (_, "gfs") => gfs,
+        (_, "eager_release" | "lazy_release") => release,
+        (_, "ricart_agrawala") => ricart_agrawala,
         (_, "rpc") => rpc,
         (_, "two_generals") => two_generals,
         ("batch", _) => batch,
@@ -84,7 +86,7 @@ fn replicated_log(message: Field<'_>) -> Option<String> {
     let (name, details) = match (body.name(), each(body.get("entries"), &entry)) {
         ("AppendEntries" | "Accept", entries) if entries.is_empty() => ("Heartbeat", entries),
         (name, entries) if entries.len() > 2 => (name, vec![format!("{} entries", entries.len())]),
-        (name @ ("Appended" | "Accepted" | "PrepareOk"), _) => (name, vec![format!("to {}", body.item(0))]),
+        (name @ ("Appended" | "Accepted" | "PrepareOk"), _) => (name, vec![format!("up to {}", body.item(0))]),
         other => other,
     };
     Some(format!("{name}({})", [vec![format!("{} {round}", round.key())], details].concat().join(", ")))
@@ -124,7 +126,15 @@ fn broadcast(it: Field<'_>) -> Option<String> {
             Some(format!("{} with {}", it.item(0), clocks(it.item(1))))
         }
         "" if it.item(1).name() == "Clocks" => Some(clocks(it.item(1))),
-        "Clocked" => Some(format!("{} after {}", unquoted(it.get("payload")), it.get("dependencies").item(0).text())),
+        "Clocked" => {
+            let mut details = unquoted(it.get("payload"));
+            for (id, count) in it.get("dependencies").item(0).items().iter().enumerate() {
+                if count.number() != Some(0) {
+                    details += &format!(", needs {count} from p{id}");
+                }
+            }
+            Some(format!("Message({details})"))
+        }
         "Numbered" => with(it, "#{number}: {payload}"),
         "Initial" | "Echo" | "Ready" => with(it, "{payload}"),
         "Message" if it.get("payload").number().is_some() && it.item(0).key() == "sender" => with(it, "{payload}"),
@@ -140,6 +150,7 @@ fn register(it: Field<'_>) -> Option<String> {
             .or(with(it, "{version.value} at {version.timestamp}"))
             .or(with(it, "{1}")),
         "Apply" => with(it, "{command}"),
+        "News" => Some("NewView".to_string()),
         _ => common(it),
     }
 }
@@ -150,6 +161,7 @@ fn dynamo(it: Field<'_>) -> Option<String> {
     let siblings = each(it.get("siblings"), &sibling).join(" | ");
     match it.name() {
         "Fetch" => with(it, "{1}"),
+        "Fetched" if siblings.is_empty() => with(it, "no value"),
         "Store" | "Fetched" | "Repair" | "Handoff" | "Pulled" => Some(format!("{}({siblings})", it.name())),
         "Stored" | "Gossip" | "Alive" | "Request" | "Done" | "Compare" | "Diverged" | "Released" => bare(it),
         _ => None,
@@ -164,30 +176,59 @@ fn gfs(it: Field<'_>) -> Option<String> {
         "Apply" | "Appended" => with(it, "offset {offset}"),
         "Applied" | "Written" => Some(format!("{}({})", it.name(), it.item(1).name())),
         "Push" => with(it, "{1}"),
+        "Append" => bare(it),
         _ => None,
     }
 }
 
+/// Describes the entries of a map from keys to values, or to what a transaction expects to read.
+fn entries(map: Field<'_>) -> String {
+    let entry = |it: Field<'_>| {
+        let key = it.key().trim_matches('"');
+        match if it.name() == "Is" { it.item(0) } else { it } {
+            value if value.name() == "Any" => format!("key {key}"),
+            value if value.is_empty() => format!("key {key} empty"),
+            value => format!("key {key} = {value}"),
+        }
+    };
+    each(map, &entry).join(", ")
+}
+
+/// Returns `NAME(read …; write …)`, without the parts that are empty.
+fn accesses(name: &str, reads: Field<'_>, writes: Field<'_>) -> String {
+    let parts = [("read", reads), ("write", writes)].into_iter().filter(|(_, map)| !map.is_empty());
+    match Vec::from_iter(parts.map(|(verb, map)| format!("{verb} {}", entries(map)))).join("; ") {
+        details if details.is_empty() => name.to_string(),
+        details => format!("{name}({details})"),
+    }
+}
+
 fn transaction(it: Field<'_>) -> Option<String> {
-    let outcome = |result: Field<'_>| match result.name() {
-        "Ok" => Some(format!("{}(commit: {})", it.name(), result.item(0))),
-        "Err" => Some(format!("{}(abort: {})", it.name(), result.item(0))),
+    let outcome = |result: Field<'_>| match (result.name(), result.item(0)) {
+        ("Ok", time) if time.seconds().is_some() => Some(format!("Commit(at {time})")),
+        ("Ok", values) => Some(accesses("Commit", values, result.item(1))),
+        ("Err", reason) => Some(format!("Abort({reason})")),
         _ => None,
     };
     let label = match it.name() {
         "Decision" => outcome(it.item(1)),
         "Ended" => outcome(it.get("outcome")),
-        "Submit" | "Run" | "Part" => with(it, "read {reads}, write {writes}"),
-        "Prepare" => with(it, "{writes}"),
+        "Stamped" => fill(it, "Timestamp({1})"),
+        "Submit" | "Run" | "Part" | "Prepare" if it.get("writes").exists() => {
+            Some(accesses(it.name(), it.get("reads"), it.get("writes")))
+        }
         "Read" | "ReadForUpdate" => with(it, "key {1}"),
         "Value" => with(it, "{2}"),
         "Vote" => with(it, "{1}"),
         "ReadAt" => with(it, "{keys} at {timestamp}"),
         // A follower reports its clock in an empty snapshot.
         "Snapshot" if it.get("result").item(0).item(0).text() == "{}" => Some("Clock".to_string()),
-        "Snapshot" => Some(format!("Snapshot({})", it.get("result").item(0).item(0))),
+        "Snapshot" => Some(format!("Snapshot({})", entries(it.get("result").item(0).item(0)))),
         _ if it.number().is_some() => Some(format!("Retry({it})")),
-        "Found" => it.items().last().map(|result| format!("Found({result})")),
+        "Found" => it.items().last().map(|result| match result.name() {
+            "Ok" => format!("Found({})", entries(result.item(0))),
+            _ => format!("Found({})", result.item(0)),
+        }),
         _ => None,
     };
     label.or_else(|| common(it))
@@ -196,6 +237,11 @@ fn transaction(it: Field<'_>) -> Option<String> {
 fn crdt(it: Field<'_>) -> Option<String> {
     match it.name() {
         "Edited" => Some(String::new()),
+        // The picture shows the new value of a counter or a set, which the list of changes only repeats.
+        "Changed" if it.get("changes").exists() && it.get("changes").item(0).item(0).key().is_empty() => {
+            Some(String::new())
+        }
+        "Update" => with(it, "“{inserted.text}”"),
         "Edit" | "Changed" if it.get("insert").text() == "\"\"" => with(it, "delete {delete} at {index}"),
         "Edit" | "Changed" => {
             with(it, "“{insert}” at {index}").or(with(it, "{value}")).or(with(it, "{edit}")).or(with(it, "{changes}"))
@@ -230,14 +276,36 @@ fn two_generals(it: Field<'_>) -> Option<String> {
 fn rpc(it: Field<'_>) -> Option<String> {
     match it.name() {
         "Call" => with(it, "command {command}"),
-        "Return" => with(it, "{output}"),
+        "Return" => bare(it),
+        _ => common(it),
+    }
+}
+
+fn ricart_agrawala(it: Field<'_>) -> Option<String> {
+    match it.name() {
+        "Ask" => with(it, "time {0}"),
+        "Entered" => bare(it),
+        _ => common(it),
+    }
+}
+
+fn release(it: Field<'_>) -> Option<String> {
+    let operation = it.get("operation");
+    let result = it.get("result");
+    match (it.name(), operation.name()) {
+        ("Request", "Acquire" | "Release") => with(operation, "lock {0}"),
+        ("Request", "Read") => with(operation, "word {0}"),
+        ("Request", "Write") => with(operation, "word {0} = {1}"),
+        ("Response", _) if result.text() == "Ok(None)" => Some(String::new()),
+        ("Response", _) if result.name() == "Ok" => fill(result, "Value({0})"),
         _ => common(it),
     }
 }
 
 fn time(it: Field<'_>) -> Option<String> {
     match it.name() {
-        "Recorded" => with(it, "coins {state}, in transit {under_way}"),
+        "Recorded" => fill(it, "{state}")
+            .map(|coins| format!("Recorded({coins} + {} in transit)", it.get("under_way").items().len())),
         "Query" => with(it, "sent at {asked}"),
         "Response" => with(it, "server time {time}"),
         "Time" => with(it, "{earliest} to {latest}"),
@@ -248,6 +316,7 @@ fn time(it: Field<'_>) -> Option<String> {
 fn batch(it: Field<'_>) -> Option<String> {
     match it.name() {
         "Assign" | "Assignment" | "Run" => with(it, "{phase} {index}"),
+        "Ended" if it.item(0).name() == "Ok" => Some("Finished".to_string()),
         "Idle" => with(it, "finished {phase} {index}").or(bare(it)),
         _ => None,
     }

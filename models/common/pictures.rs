@@ -37,6 +37,12 @@ pub fn table(picture: Picture, map: Field<'_>, headings: &[&'static str]) -> Pic
     picture.table(headings, each(map, &row))
 }
 
+/// Names the members of a set of processes, which prints as `{0, 2}` and so looks like a count.
+pub fn processes(set: Field<'_>) -> String {
+    let name = |id: Field<'_>| id.number().map_or_else(|| id.to_string(), |id| format!("p{id}"));
+    if set.is_empty() { set.to_string() } else { each(set, &name).join(", ") }
+}
+
 /// Returns the color of a process ID or another number.
 pub fn color(number: Field<'_>) -> usize {
     number.number().map_or(0, |number| number + 1)
@@ -81,14 +87,13 @@ pub fn replicated_log(p: &Process<'_>) -> Picture {
     };
     let cells = Vec::from_iter((base + 1..).zip(log.items()).map(cell));
     let (rows, marker, index): (&[_], _, _) = match commit.exists() {
-        true => {
-            (&["term=ballot.term", "voted for=ballot.vote", "leader", "votes=role.tally.granted"], "commit", commit)
-        }
+        true => (&["term=ballot.term", "voted for=ballot.vote", "leader"], "commit", commit),
         false => (&["promised ballot=ballot.term", "leader"], "decided", p.get("votes.decided")),
     };
     let before = index.number().unwrap_or(0).saturating_sub(base);
     Picture::new(&role)
         .rows(p, rows)
+        .row("votes", processes(p.get("role.tally.granted")))
         .log("log", cells, &[(&format!("{marker} {index}"), before)])
         .numbered_from(base + 1)
 }

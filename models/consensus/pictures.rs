@@ -1,6 +1,6 @@
 //! The pictures that several algorithms or playgrounds share.
 
-use synod_models_common::pictures::each;
+use synod_models_common::pictures::{each, processes};
 use synod_testkit::view::{Field, Picture, Process};
 
 pub fn paxos(p: &Process<'_>) -> Picture {
@@ -17,7 +17,8 @@ pub fn paxos(p: &Process<'_>) -> Picture {
             cell(vote.get("ballot"), format!("value {} in {}", vote.get("value"), vote.get("ballot"))),
             &[],
         )
-        .rows(&proposal, &["own ballot=ballot", "own value=value", "votes"])
+        .rows(&proposal, &["own ballot=ballot", "own value=value"])
+        .row("votes", processes(proposal.get("votes")))
         .row("promises", each(proposal.get("answers"), &|it| it.key().to_string()).join(", "));
     if decided.is_empty() { picture } else { picture.badge(&format!("decided {decided}")) }
 }
@@ -25,7 +26,7 @@ pub fn paxos(p: &Process<'_>) -> Picture {
 /// `prefix` qualifies the role of a replica.
 pub fn pbft_process(p: &Process<'_>, replicas: usize, prefix: &str) -> Picture {
     if p.id() >= replicas && p.get("log").is_empty() && p.get("stable").is_empty() {
-        return Picture::new("client").rows(p, &["timestamp=client.timestamp", "waiting=queue"]);
+        return Picture::new("client").row("unanswered requests", p.get("queue").items().len());
     }
     let role = match p.get("status").name() {
         "Active" if p.get("view").number().map(|view| view % replicas) == Some(p.id()) => "primary",

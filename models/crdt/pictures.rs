@@ -8,9 +8,15 @@ pub fn map(p: &Process<'_>) -> Picture {
     while !entries.name().is_empty() {
         entries = entries.item(0);
     }
-    let cell = |entry: Field<'_>| match entry.get("value") {
-        value if value.exists() => (format!("{}: {value}", entry.key()), color(entry.get("process"))),
-        _ => (format!("{}: {}", entry.key(), each(entry, &|it| it.item(1).to_string()).join(" ")), 0),
+    let cell = |entry: Field<'_>| {
+        // The systems' two keys are Booleans, which would read as values.
+        let key = entry.key().replace("false", "x").replace("true", "y");
+        match entry.get("value") {
+            value if value.exists() => {
+                (format!("{key} = {value} at time {}", entry.get("time")), color(entry.get("process")))
+            }
+            _ => (format!("{key} = {}", each(entry, &|it| it.item(1).to_string()).join(" ")), 0),
+        }
     };
     replica(p).log("map", each(entries, &cell), &[])
 }

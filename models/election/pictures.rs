@@ -1,5 +1,6 @@
 //! The pictures that several algorithms or playgrounds share.
 
+use synod_models_common::pictures::processes;
 use synod_testkit::view::{Picture, Process};
 
 pub fn elector(p: &Process<'_>) -> Picture {
@@ -12,6 +13,7 @@ pub fn elector(p: &Process<'_>) -> Picture {
         _ => "follower",
     };
     Picture::new(role)
-        .ring((0..p.count()).map(|id| (format!("p{id}"), leader == Some(id))).collect())
-        .rows(p, &["leader", "suspects=suspected", "crashed=stopped"])
+        .rows(p, &["leader"])
+        .row("suspects", processes(p.get("suspected")))
+        .row("crashed", processes(p.get("stopped")))
 }

@@ -15,7 +15,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Delivery.tla", suite)
         .known_as("two generals problem", &["coordinated-attack"])
-        .view(|_| Picture::new("general").row("goal", "attack together, or not at all"))
+        .view(|_| Picture::new("general").row("goal", "attack together"))
 }
 
 const TOGETHER: &str = "all generals attack, or none";

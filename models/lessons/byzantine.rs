@@ -30,7 +30,10 @@ pub const LESSONS: &[Lesson] = &[
         .about("Four replicas order a command, and the client trusts a result that two of them report.")
         .cues(&[
             ("request p4", "The client signs its request, and sends it to the primary."),
-            ("deliver p4 → p0 => PrePrepare", "The primary assigns sequence number 1. This counts as its prepare."),
+            (
+                "deliver p4 → p0 => PrePrepare",
+                "The primary assigns sequence number 1 to the request's digest. This counts as its prepare.",
+            ),
             ("deliver p0 → p2 PrePrepare", "A backup accepts the assignment, and tells all replicas."),
             ("deliver p0 → p3 PrePrepare", "So does another."),
             (
@@ -91,18 +94,21 @@ pub const LESSONS: &[Lesson] = &[
             ("deliver p1 → p2 Commit( * Commit(1)", ""),
             ("deliver p3 → p2 Commit( * Commit(1) => executed", ""),
             ("deliver p1 → p3 Commit( * Commit(1)", ""),
-            ("deliver p2 → p3 Commit( * Commit(1) => executed", ""),
+            (
+                "deliver p2 → p3 Commit( * Commit(1) => executed",
+                "They exchange their commits, and execute the command.",
+            ),
             ("deliver p1 → p4 Reply", ""),
             (
                 "deliver p2 → p4 => indicates * ok",
-                "The correct replicas have executed the command, and the client has two matching replies.",
+                "The client has two matching replies, although the first primary has lied.",
             ),
         ]),
     Lesson::new("pbft-checkpoints", "PBFT: a checkpoint and a state transfer", "pbft/state_transfer")
         .about("A replica has missed a command that the others have discarded. It fetches their state instead.")
         .cues(&[
             ("request p0", "The primary proposes a command. No vote reaches p3."),
-            ("→ p0 => executed", "p0 executes the command, and signs the digest of its state."),
+            ("→ p0 => executed", "After the three phases, p0 executes the command, and signs the digest of its state."),
             ("→ p1 => executed", ""),
             ("→ p2 => executed", ""),
             (

@@ -6,7 +6,10 @@ pub const LESSONS: &[Lesson] = &[
     Lesson::new("paxos-ballot", "Paxos chooses a value", "paxos/two_ballots")
         .about("A ballot has two phases. A later ballot must propose the value that may already be chosen.")
         .cues(&[
-            ("request p0 * Propose", "p0 starts a ballot for the value 1. Phase 1 asks the acceptors for promises."),
+            (
+                "request p0 * Propose",
+                "p0 starts ballot 1.p0, its round 1, for the value 1. Phase 1 asks the acceptors for promises.",
+            ),
             (
                 "deliver p0 → p2 Prepare",
                 "p2 promises to reject lower ballots, and reports that it has accepted nothing.",
@@ -19,7 +22,7 @@ pub const LESSONS: &[Lesson] = &[
                 "deliver p0 → p2 Accept",
                 "A majority has accepted 1. The value is chosen, although no process knows that yet.",
             ),
-            ("request p1 * Propose", "p1 starts a higher ballot for the value 2."),
+            ("request p1 * Propose", "p1 starts ballot 1.p1 for the value 2. Its ID makes that ballot the higher one."),
             (
                 "deliver p2 → p1 Promise => sends Accept { ballot: 1.p1, value: 1 }",
                 "Any two majorities overlap, so p1 learns of the value 1. It must propose that instead of its own.",
@@ -71,7 +74,7 @@ pub const LESSONS: &[Lesson] = &[
         .cues(&[
             ("timeout p0 * Election", "p0 starts phase 1."),
             ("await => Leader", "A quorum has promised the ballot for every slot, so its owner leads."),
-            ("type p0 put x 1", "The leader proposes a command for the first slot."),
+            ("type p0 put x 1", "The leader proposes a command for the first slot, in its ballot 3."),
             ("await Accept * x=1", "An acceptor votes for it."),
             ("await => indicates", "A quorum has voted, so the slot is decided, and the client gets its response."),
             ("type p0 put y 2", "The second slot needs no phase 1."),
@@ -83,7 +86,7 @@ pub const LESSONS: &[Lesson] = &[
     Lesson::new("two-generals", "The two generals problem", "two_generals/lost_message_breaks_agreement")
         .about("No number of acknowledgments gives certain agreement over a link that may lose messages.")
         .cues(&[
-            ("request p0", "p0 proposes to attack."),
+            ("request p0", "p0 sends a messenger, and proposes to attack."),
             ("deliver p0 → p1", "p1 acknowledges, but cannot know whether its messenger arrives."),
             ("deliver p1 → p0 => indicates", "p0 sends the protocol's last message, and attacks."),
             ("lose p0 → p1", "That message is lost, so p0 attacks alone. Every protocol has a last message."),
@@ -118,12 +121,17 @@ pub const LESSONS: &[Lesson] = &[
         .cues(&[
             ("corrupt p0", "The commander is a traitor."),
             ("lie p0 → p1 * path: [], order: 1", ""),
-            ("lie p0 → p2 * path: [], order: 1", "It orders p1 and p2 to attack (1)."),
-            ("lie p0 → p3 * path: [], order: 0", "It orders p3 to retreat (0)."),
+            ("lie p0 → p2 * path: [], order: 1", "It orders p1 and p2 to attack."),
+            ("lie p0 → p3 * path: [], order: 0", "It orders p3 to retreat."),
             ("deliver p1 → p3", "Each lieutenant relays its order to the others."),
-            ("timeout p3 => Obey(1)", "p3 has two reports of an attack, which outvote its own order."),
+            ("deliver p2 → p3", ""),
+            ("deliver p2 → p1", ""),
+            ("deliver p3 → p1", ""),
+            ("deliver p1 → p2", ""),
+            ("deliver p3 → p2", "Now each lieutenant knows all three orders: two to attack, and one to retreat."),
+            ("timeout p3 => Obey(1)", "When the rounds end, p3 follows that majority instead of its own order."),
             ("timeout p1 => Obey(1)", ""),
-            ("timeout p2 => Obey(1)", "All loyal generals have the same three values, and so decide alike."),
+            ("timeout p2 => Obey(1)", "The others have the same three orders, so all loyal generals decide alike."),
         ]),
     Lesson::new("split-brain", "Split brain", "bully/slow_network_split_brain")
         .about("The bully election trusts timeouts. On a slow network, it elects two leaders.")

@@ -9,7 +9,7 @@ pub const LESSONS: &[Lesson] = &[
              hold.",
         )
         .cues(&[
-            ("request p0 * Work", "Each event increments the counter of its process."),
+            ("request p0 * Work", "Each event increments the counter of its process, L. The next lesson explains V."),
             ("request p0 * Send", "A message carries the timestamp of its sending, here 2."),
             (
                 "deliver p0 → p1 => lamport: 0 → 3",
@@ -28,7 +28,7 @@ pub const LESSONS: &[Lesson] = &[
     Lesson::new("vector-clocks", "Vector clocks", "causal/logical_clocks")
         .about("A vector clock counts the known events of each process, and so detects concurrency.")
         .cues(&[
-            ("request p0 * Work", "Each event increments the entry of its own process."),
+            ("request p0 * Work", "The vector V has an entry for each process. An event increments that of its own."),
             (
                 "deliver p0 → p1 => [2, 1]",
                 "The receiver takes the maximum of each entry, and counts the receipt: [2, 1, 0].",
@@ -54,9 +54,9 @@ pub const LESSONS: &[Lesson] = &[
     Lesson::new("causal-broadcast", "Causal broadcast holds a reply back", "causal/over_best_effort")
         .about("Each message carries a vector clock of its dependencies, and waits until they are delivered.")
         .cues(&[
-            ("request p0", "p0 broadcasts a question."),
+            ("request p0", "p0 broadcasts a question, message 1."),
             ("deliver p0 → p1", "p1 delivers it, and counts it in its vector clock."),
-            ("request p1", "The reply of p1 carries that clock."),
+            ("request p1", "The reply of p1, message 2, carries that clock: it needs one message from p0."),
             (
                 "deliver p1 → p2 => buffer",
                 "The reply reaches p2 first. It depends on a message that p2 lacks, so p2 holds it back.",
@@ -72,7 +72,8 @@ pub const LESSONS: &[Lesson] = &[
             ("request p0", "p0 broadcasts."),
             ("stop p0", "It crashes, so any of its messages may be lost."),
             ("deliver p0 → p1 => sends * p2", "One copy arrives. p1 delivers it, and relays it."),
-            ("deliver p1 → p2 => indicates", "So if one correct process delivers a message, all do."),
+            ("deliver p1 → p2 => indicates", "The relay reaches p2, which needs nothing from the sender."),
+            ("deliver p1 → p3 => indicates", "So if one correct process delivers a message, all do."),
         ]),
     Lesson::new("chandy-lamport", "A Chandy-Lamport snapshot", "chandy_lamport/three_processes")
         .about("Markers on FIFO channels record a consistent cut while the processes keep passing coins.")
@@ -81,6 +82,7 @@ pub const LESSONS: &[Lesson] = &[
                 "request p0 * Record",
                 "p0 records its coins, and sends a marker on every channel. The red line in the diagram is the cut.",
             ),
+            ("deliver p1 → p2 Coin", "Meanwhile, p1 passes its coin to p2."),
             ("timeout p2 => sends * to p0", "p2 knows nothing of the snapshot yet, and sends a coin to p0."),
             ("deliver p0 → p1 Marker", "On its first marker, a process records its state and sends markers too."),
             ("deliver p0 → p2 Marker", "p2 records its state, without the coin."),
@@ -91,7 +93,10 @@ pub const LESSONS: &[Lesson] = &[
             ),
             ("deliver * → p0 Marker => indicates", "p0 has a marker from every channel, so its part is complete."),
             ("deliver * → p1 Marker => indicates", ""),
-            ("deliver * → p2 Marker => indicates", "The three parts together count every coin exactly once."),
+            (
+                "deliver * → p2 Marker => indicates",
+                "The three parts together count each of the two coins exactly once.",
+            ),
         ]),
     Lesson::new("ricart-agrawala", "Mutual exclusion by timestamps", "ricart_agrawala/three_processes")
         .about(
@@ -112,7 +117,7 @@ pub const LESSONS: &[Lesson] = &[
             ("request p1", "p1 calls p0."),
             ("deliver p1 → p0 => machine", "p0 runs the command, but its response is delayed."),
             ("timeout p1 => sends", "The caller cannot tell a lost request from a lost response, and retransmits."),
-            ("deliver p1 → p0 => machine", "p0 runs the command again."),
+            ("deliver p1 → p0 => machine", "p0 runs the command again: one call, but two runs."),
         ]),
     Lesson::new("total-order", "Total order broadcast with a sequencer", "sequencer/three_senders")
         .about("One process numbers all messages, and every process delivers them in the order of those numbers.")
@@ -156,7 +161,7 @@ pub const LESSONS: &[Lesson] = &[
              within an interval.",
         )
         .cues(&[
-            ("deliver p0 → p1 Query", "The client asks two servers, and notes its own time."),
+            ("deliver p0 → p1 Query", "The client asks two servers, and notes its own time: 10 s."),
             ("deliver p0 → p2 Query", ""),
             (
                 "deliver p1 → p0 Response * 10.14s",
@@ -164,13 +169,15 @@ pub const LESSONS: &[Lesson] = &[
                  of its own.",
             ),
             (
-                "deliver p2 → p0 Response * 10.06s",
-                "The other says 10.06 s. Each response gives an interval that contains the true time.",
+                "timeout p0 => samples",
+                "So the client learns an interval that contains the true time. One server could be wrong, and is no \
+                 majority.",
             ),
+            ("deliver p2 → p0 Response * 10.06s", "The other says 10.06 s. Its round trip has taken longer."),
             (
                 "timeout p0 => indicates Time",
-                "The intervals overlap, so neither server is a falseticker. The client reports a range that \
-                 contains the true time.",
+                "The intervals overlap, so neither server is a falseticker. The client reports their intersection, \
+                 which contains the true time.",
             ),
         ]),
 ];

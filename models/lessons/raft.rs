@@ -53,7 +53,10 @@ pub const LESSONS: &[Lesson] = &[
                 "deliver p1 → p0 * VoteGranted => Leader",
                 "Two of three votes are a majority. p0 leads, and appends a no-op entry.",
             ),
-            ("deliver p0 → p1 * AppendEntries", "p1 stores the entry, and so learns who leads."),
+            (
+                "deliver p0 → p1 * AppendEntries",
+                "p1 stores the entry, which is marked with term 1, and so learns who leads.",
+            ),
             ("deliver p0 → p2 * AppendEntries", "p2 follows p0 too, although it never voted."),
             ("deliver p1 → p0 * Appended => commit: 0 → 1", "A majority stores the entry, so the leader commits it."),
         ]),
@@ -176,8 +179,8 @@ pub const LESSONS: &[Lesson] = &[
             ("lose p0 → p2 * x=1", ""),
             ("crash p0", "It crashes before any other server has that entry. The client gets no response."),
             ("await => Leader", "The new leader puts its own entry at index 2."),
-            ("type p1 put x 2", ""),
-            ("await => indicates", "Another write is committed at index 3."),
+            ("type p1 put x 2", "Another client writes x."),
+            ("await => indicates", "That write is committed at index 3."),
             ("recover p0", "p0 restarts. Its log conflicts with the leader's at index 2."),
             (
                 "await → p0 * x=2 => log",

@@ -6,7 +6,10 @@ pub const LESSONS: &[Lesson] = &[
     Lesson::new("new-old-inversion", "The new-old inversion", "abd/new_old_inversion")
         .about("Without ABD's write-back, quorum reads are not linearizable: a later read can return an older value.")
         .cues(&[
-            ("request p0 * Write", "p0 starts a write. So far, only its own replica has the value."),
+            (
+                "request p0 * Write",
+                "p0 starts a write, with timestamp 1.p0. So far, only its own replica has the value.",
+            ),
             ("request p1 * Read", "p1 starts a read."),
             ("deliver p0 → p1 Answer => indicates * Some(1)", "Its quorum includes p0, so it returns the new value."),
             ("request p2 * Read", "After that read has finished, p2 starts another."),
@@ -61,10 +64,10 @@ pub const LESSONS: &[Lesson] = &[
     Lesson::new("lazy-release", "Lazy release consistency", "lazy_release/pointer_through_two_locks")
         .about("Writes travel only with locks, but a lock brings along every write that its last holder had seen.")
         .cues(&[
-            ("request p0 * Write * 7", "Under lock 0, p0 writes a 7."),
+            ("request p0 * Write * 7", "Under lock 0, p0 writes a 7 to word 0."),
             (
                 "request p0 * Release(1)",
-                "Under lock 1, it has stored a pointer to that word. Neither release sends anything.",
+                "Under lock 1, it has stored a pointer to that word in word 1. Neither release sends anything.",
             ),
             (
                 "request p1 * Read => indicates * Some(1)",
@@ -80,7 +83,7 @@ pub const LESSONS: &[Lesson] = &[
     Lesson::new("last-writer-wins", "The last writer wins, and a write is lost", "last_writer/concurrent_write_lost")
         .about("An LWW map achieves eventual consistency by discarding all but one of the concurrent writes.")
         .cues(&[
-            ("request p0 => Edited", "p0 writes 'a', and acknowledges at once."),
+            ("request p0 => Edited", "p0 writes 'a' to the key x, and acknowledges at once."),
             ("request p1 => Edited", "Concurrently, p1 writes 'b' to the same key."),
             ("deliver p0 → p1 => changes: []", "The timestamps tie, and the higher ID wins. p1 discards 'a'."),
             (
@@ -122,7 +125,7 @@ pub const LESSONS: &[Lesson] = &[
             ("await => indicates", ""),
             ("await => indicates", ""),
             ("type p2 add cart tea", "The next change reads both siblings, and merges them by union."),
-            ("await => indicates", ""),
+            ("await => indicates", "The merged cart replaces both siblings."),
             ("type p2 get cart", ""),
             ("await => indicates * eggs, milk, tea", "No addition is lost, but the milk is back."),
         ]),

@@ -6,7 +6,7 @@ pub const LESSONS: &[Lesson] = &[
     Lesson::new("two-phase-commit", "Two-phase commit", "two_phase/all_vote_yes")
         .about("In 2PC, a transaction commits only if every participant has promised that it can.")
         .cues(&[
-            ("request p0 * Commit", "The coordinator asks each participant to prepare."),
+            ("request p0 * Commit", "The coordinator asks each participant to prepare its transaction p0.0."),
             ("deliver p0 → p1 Prepare", ""),
             ("request p1 * Yes", "p1 logs its yes vote. It is now in doubt, and may no longer abort on its own."),
             ("deliver p0 → p2 Prepare", ""),
@@ -21,7 +21,7 @@ pub const LESSONS: &[Lesson] = &[
     Lesson::new("two-phase-commit-blocks", "Two-phase commit blocks", "two_phase/coordinator_crash_blocks")
         .about("If the coordinator of 2PC crashes after the votes, the participants can neither commit nor abort.")
         .cues(&[
-            ("request p0 * Commit", "The coordinator asks each participant to prepare."),
+            ("request p0 * Commit", "The coordinator asks each participant to prepare its transaction p0.0."),
             ("deliver p0 → p1 Prepare", ""),
             ("request p1 * Yes", "p1 votes yes, and keeps its locks until it learns the decision."),
             ("deliver p0 → p2 Prepare", ""),
@@ -60,7 +60,7 @@ pub const LESSONS: &[Lesson] = &[
             ("timeout p0 => earliest", "The clock advances, but the true time may still be before the timestamp."),
             (
                 "timeout p0 => indicates Ended",
-                "The whole interval is now past the timestamp, so the write is acknowledged.",
+                "The whole interval is now past the timestamp of 30 ms, so the write is acknowledged.",
             ),
             (
                 "request p1 * Submit",
@@ -74,11 +74,11 @@ pub const LESSONS: &[Lesson] = &[
         .cues(&[
             (
                 "request p0 * Submit => indicates Ended",
-                "The write is acknowledged at once, although its timestamp may lie in the future.",
+                "The write is acknowledged at once, although its timestamp of 30 ms may lie in the future.",
             ),
             (
                 "request p1 * Submit",
-                "A read starts afterward. Its clock is correct too, but gives it a lower timestamp.",
+                "A read starts afterward. Its clock is correct too, but gives it the lower timestamp of 10 ms.",
             ),
             ("deliver p0 → p1 => indicates Ended * 0: None", "The snapshot lacks the acknowledged write."),
         ])
@@ -108,6 +108,7 @@ pub const LESSONS: &[Lesson] = &[
                 "deliver p0 → p1 Decision * Ok => shard.data",
                 "Its write becomes a new version, at the commit timestamp.",
             ),
+            ("deliver p3 → p0 Abort", "The other shard learns of the abort, and no lock remains."),
         ]),
     Lesson::new("optimistic", "Optimistic concurrency control", "optimistic/no_lost_update")
         .about(
@@ -134,7 +135,11 @@ pub const LESSONS: &[Lesson] = &[
             ("await => is_leader: false → true", ""),
             ("await => is_leader: false → true", "Both shards have a leader."),
             ("type p2 put x 5 y 5", "A transaction writes two accounts, on different shards."),
-            ("await => indicates * committed", "Both versions have the commit timestamp."),
+            (
+                "await → p2 Decision",
+                "It commits, but its timestamp may still lie in the future. The client must wait that out.",
+            ),
+            ("await => indicates * committed", "Now the timestamp has certainly passed. Both versions have it."),
             ("type p2 add x -1 y 1", "A transfer starts, and locks x."),
             ("await → p0 ReadForUpdate", ""),
             ("type p3 get x y", "Another client reads both accounts, at the upper end of its clock's interval."),
@@ -143,7 +148,10 @@ pub const LESSONS: &[Lesson] = &[
                 "The shard responds despite the lock. It will give later commits a higher timestamp.",
             ),
             ("await => indicates * x=5 y=5", "The snapshot has none of the transfer, and has not delayed it."),
-            ("await => indicates * committed", "The transfer adds new versions, and keeps the old ones."),
+            (
+                "await => indicates * committed",
+                "The transfer commits just after that snapshot. It adds versions, and keeps the old ones.",
+            ),
             ("type p3 get x y", ""),
             ("await => indicates * x=4 y=6", "A later snapshot has all of it."),
         ]),

@@ -1,6 +1,6 @@
 //! The pictures that several algorithms or playgrounds share.
 
-use synod_models_common::pictures::color;
+use synod_models_common::pictures::{color, processes};
 use synod_testkit::view::{Picture, Process};
 
 pub fn quorum(p: &Process<'_>) -> Picture {
@@ -16,5 +16,7 @@ pub fn quorum(p: &Process<'_>) -> Picture {
         .log("value", Vec::from_iter(value), &[])
         .rows(&version, &["timestamp"])
         .badge(operation.get("phase").name())
-        .rows(&operation, &["replies from=from", "latest seen=latest", "stored at=holders"])
+        .row("replies from", processes(operation.get("from")))
+        .rows(&operation, &["latest seen=latest"])
+        .row("stored at", processes(operation.get("holders")))
 }

@@ -12,6 +12,7 @@ use synod::link::fair_loss::FairLossLinks;
 use synod::register::read_one::{Message, ReadOne};
 use synod::stack::{Both, Either, Stack};
 use synod::system::System;
+use synod_models_common::pictures::processes;
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 use synod_testkit::view::Picture;
@@ -25,7 +26,9 @@ pub fn algorithm() -> Algorithm {
         .conformance("Histories.tla", suite)
         .known_as("read-one write-all (ROWA) register", &["rowa", "read-one-write-all"])
         .view(|p| {
-            Picture::new(if p.id() == 0 { "writer" } else { "reader" }).rows(p, &["value", "trusts=correct", "writing"])
+            Picture::new(if p.id() == 0 { "writer" } else { "reader" })
+                .rows(p, &["value", "writing"])
+                .row("trusts", processes(p.get("correct")))
         })
 }
 

@@ -5,18 +5,20 @@ use synod_testkit::view::{Field, Picture, Process};
 
 pub fn shard(p: &Process<'_>) -> Picture {
     let values = each(p.get("values"), &|it| (format!("key {} = {it}", it.key()), 1));
-    let prepared = each(p.get("prepared"), &|it| (format!("{} writes {}", it.key(), it.get("writes")), 2));
+    let prepared = each(p.get("prepared"), &|it| (it.key().to_string(), 2));
     Picture::new(&format!("shard {}", p.id()))
         .log("values", values, &[])
-        .log("prepared", prepared, &[])
+        .log("prepared transactions", prepared, &[])
         .rows(p, &["waiting"])
 }
 
 pub fn spanner_server(p: &Process<'_>, shard: usize) -> Picture {
     let locks = each(p.get("held").item(0), &|it| lock(it.key()));
+    let awaited = each(p.get("awaited").item(0), &|it| lock(it.key()).0);
     let picture = Picture::new(&format!("shard {shard}"))
         .badge(if p.get("is_leader").text() == "true" { "leader" } else { "" })
         .log("locks", locks, &[])
+        .row("waiting", awaited.join(", "))
         .table(&["key", "versions"], versions(p.get("data")));
     let prepared = |picture, it: &Field<'_>| interval(picture, "prepared at", it.get("prepared"), it.get("prepared"));
     p.get("active").items().iter().fold(picture, prepared)
@@ -31,13 +33,17 @@ fn lock(text: &str) -> (String, usize) {
 }
 
 pub fn spanner_client(p: &Process<'_>) -> Picture {
-    let open = each(p.get("open"), &|it| (format!("{} {}", it.name(), it.get("phase").name()), 2));
+    let open = each(p.get("open"), &|it| match it.get("phase").name() {
+        "" => ("read-only".to_string(), 1),
+        phase => (phase.to_lowercase(), 2),
+    });
     let mut picture = Picture::new("client").log("transactions", open, &[]);
     // The application above the client has a clock reading too.
     let earliest = p.get(if p.get("below").exists() { "below.earliest" } else { "earliest" });
-    for begun in p.get("open").items().iter().map(|it| it.get("begun")).filter(|it| earliest.seconds() <= it.seconds())
-    {
-        picture = interval(picture, "clock at start", earliest, begun);
+    for transaction in p.get("open").items() {
+        // Wound-wait orders transactions by their first attempts.
+        picture = interval(picture, "began at", transaction.get("first_begun"), transaction.get("first_begun"));
+        picture = interval(picture, "reads at", transaction.get("timestamp"), transaction.get("timestamp"));
     }
     p.get("waits")
         .items()

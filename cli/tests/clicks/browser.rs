@@ -87,7 +87,16 @@ impl Browser {
 
     /// Emulates the dark color scheme. Chromium only.
     pub fn set_dark(&self) {
-        let params = json!({ "features": [{ "name": "prefers-color-scheme", "value": "dark" }] });
+        self.emulate("prefers-color-scheme", "dark");
+    }
+
+    /// Turns the animations off. Chromium only.
+    pub fn reduce_motion(&self) {
+        self.emulate("prefers-reduced-motion", "reduce");
+    }
+
+    fn emulate(&self, feature: &str, value: &str) {
+        let params = json!({ "features": [{ "name": feature, "value": value }] });
         self.ask("POST", "/goog/cdp/execute", &json!({ "cmd": "Emulation.setEmulatedMedia", "params": params }));
     }
 

@@ -9,6 +9,7 @@ mod play;
 mod process;
 mod puzzles;
 mod site;
+mod stage;
 
 use browser::Browser;
 use process::Explorer;

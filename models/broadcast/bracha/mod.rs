@@ -9,10 +9,8 @@ use synod::broadcast::{self, Broadcast};
 use synod::event::others;
 use synod::quorum::Byzantine;
 use synod::system::{Faults, Observation, Script, System, View};
-use synod_models_common::pictures::each;
 use synod_testkit::live::any_network;
 use synod_testkit::view::Field;
-use synod_testkit::view::{self, Picture};
 use synod_testkit::{Algorithm, soak};
 
 /// Returns the registry entry for Bracha's broadcast.
@@ -23,15 +21,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Bracha.tla", spec::suite)
         .known_as("Bracha's Byzantine reliable broadcast", &["brb", "double-echo"])
-        .view(|p| {
-            let voters = |votes: view::Field<'_>| {
-                each(votes.item(0), &|it| format!("{} from {}", it.item(0), it.item(1))).join("; ")
-            };
-            let row =
-                |it: view::Field<'_>| vec![it.key().to_string(), voters(it.get("echoes")), voters(it.get("readies"))];
-            crate::pictures::delivered(Picture::new("member"), p)
-                .table(&["broadcast", "echoes", "ready"], each(p.get("pending"), &row))
-        })
+        .view(crate::pictures::bracha)
 }
 
 systems! {

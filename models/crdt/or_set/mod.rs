@@ -29,8 +29,8 @@ pub fn algorithm() -> Algorithm {
         .view(|p| {
             let additions = |entry| each(entry, &|it| format!("{} #{}", it.get("author"), it.get("number"))).join(", ");
             let entries = crate::pictures::copy(p).get("value").item(0).item(0).items();
-            let rows = entries.into_iter().map(|entry| vec![entry.key().to_string(), additions(entry)]).collect();
-            crate::pictures::replica(p).table(&["element", "additions"], rows)
+            let cells = entries.into_iter().map(|entry| (format!("{} by {}", entry.key(), additions(entry)), 3));
+            crate::pictures::replica(p).log("set", cells.collect(), &[])
         })
 }
 

@@ -127,11 +127,11 @@ impl Application for Node {
         let (number, result) = match indication {
             Indication::Done(number) => return proceed(context, number, None),
             Indication::Value(number, value) => return proceed(context, number, value.or(Some(0))),
-            Indication::Committed(number, timestamp) => (number, format!("committed at {timestamp:.3?}")),
+            Indication::Committed(number, timestamp) => (number, format!("committed at {timestamp:?}")),
             Indication::Snapshot(number, timestamp, values) => {
                 let shown =
                     |(key, value): (String, Option<i64>)| value.map_or(format!("no {key}"), |it| format!("{key}={it}"));
-                (number, format!("{} at {timestamp:.3?}", Vec::from_iter(values.into_iter().map(shown)).join(" ")))
+                (number, format!("{} at {timestamp:?}", Vec::from_iter(values.into_iter().map(shown)).join(" ")))
             }
             Indication::Failed(number, error) => (number, error.to_string()),
             _ => return context.wake_after(CLIENT_READINGS),

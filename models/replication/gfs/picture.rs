@@ -32,7 +32,7 @@ fn chunk_server(p: &Process<'_>) -> Picture {
     for replica in p.get("disk.replicas").items() {
         let records = each(replica.get("cells"), &|cell| match cell.is_empty() {
             true => ("padding".to_string(), 0),
-            false => (format!("{} #{}", cell.item(0), cell.get("sequence")), color(cell.item(0))),
+            false => (format!("record {} of {}", cell.get("sequence"), cell.item(0)), color(cell.item(0))),
         });
         picture = picture.log(&format!("chunk {}, version {}", replica.key(), replica.get("version")), records, &[]);
     }

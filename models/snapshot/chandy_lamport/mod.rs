@@ -25,9 +25,12 @@ pub fn algorithm() -> Algorithm {
             let mut picture = Picture::new(if p.get("begun").number() > Some(0) { "initiator" } else { "peer" })
                 .rows(p, &["coins=actor"]);
             for recording in p.get("recordings").items() {
+                let open = Vec::from_iter(recording.get("open").items().iter().map(|id| format!("p{id}")));
                 picture = picture
                     .cut(&recording.key().replace(['{', '}', ':'], ""))
-                    .rows(&recording, &["recorded coins=state", "awaits markers from=open", "in transit=under_way"]);
+                    .rows(&recording, &["recorded coins=state"])
+                    .row("in transit", recording.get("under_way").items().len())
+                    .row("awaits markers from", open.join(", "));
             }
             picture
         })

@@ -19,7 +19,7 @@ pub fn draw(p: &Process<'_>) -> Picture {
     // A restart resets the ticks, so they no longer give the true time.
     if client.incarnation == 0 {
         let now = EPOCH + state.layer.ticks * TICK;
-        picture = interval(picture, "true time", Reading { earliest: now, latest: now });
+        picture = interval(picture, "unknown true time", Reading { earliest: now, latest: now });
     }
     for (server, sample) in &client.samples {
         let reading = sample.estimate.aged(client.local - sample.asked, DRIFT_PPM).reading(client.local);

@@ -6,7 +6,7 @@
  */
 
 /** The number of labels above which a lesson draws the messages of earlier sentences as dots. */
-const LABELS_MAX = 5;
+const LABELS_MAX = 4;
 
 /** The places that a label tries, in ems from its ideal one, the nearest first. */
 const SHIFTS = Array.from({ length: 21 * 21 }, (_, at) => ({ x: at % 21 - 10, y: 0.7 * (Math.floor(at / 21) - 10) }))
@@ -27,13 +27,15 @@ function drawMessages(player, scene) {
   const channels = new Set();
   player.labelPlaces.clear();
   if (step?.arrow && !isMoving) drawArrival(step, step.arrow, former, taken, scene);
-  // New messages get the room first.
-  const order = [...messages.entries()].sort(([, a], [, b]) => +a.duplicate - +b.duplicate || b.sent - a.sent);
+  if (step && isStage && !isMoving) drawUnreceived(player, step, scene);
+  // New messages get the room first, and then those that the step's message has overtaken.
+  const rank = (/** @type {Message} */ it) => it.duplicate ? 3 : it.sent > since ? 0 : it.to === step?.process ? 1 : 2;
+  const order = [...messages.entries()].sort(([, a], [, b]) => rank(a) - rank(b) || b.sent - a.sent);
   for (const [index, message] of order.filter(([, { from, to }]) => Math.max(from, to) < nodes.length)) {
     const from = nodes[message.from];
     const to = nodes[message.to];
     const channel = `${message.from} ${message.to}`;
-    if (message.duplicate && (isMoving || channels.has(channel))) continue;
+    if (message.duplicate && (isMoving || player.followsNarration || channels.has(channel))) continue;
     const style = message.duplicate ? "duplicate" : player.separates(message.from, message.to) ? "blocked" : "";
     const age = message.sent > since || isMoving ? "new" : "old";
     const isQuiet = player.isBackground(message.label);
@@ -49,7 +51,8 @@ function drawMessages(player, scene) {
     const middle = midway(from, to, plan);
     const box = !isMoving && !isQuiet && !isCrowded && freeBox(pill, former.get(key) ?? middle, taken, plan);
     const [start, via, end] = route(from, box || middle, to, plan);
-    const line = (box || !isQuiet && !channels.has(channel)) && bentArrow(start, via, end, `${style} ${age}`, plan);
+    const hasLine = box || !isQuiet && !isCrowded && !channels.has(channel);
+    const line = hasLine && bentArrow(start, via, end, `${style} ${age}`, plan);
     if (line) links.append(line);
     if (!isQuiet) channels.add(channel);
     if (!box) {
@@ -89,13 +92,28 @@ function drawArrival(step, [sender, receiver, sent], former, taken, { panel, lin
     pill.animate([origin ?? middle, to].map(offsets), delay).onfinish = () => pill.remove();
     return;
   }
-  const ideal = isLost ? origin ?? middle : between(middle, border(to, middle, 0), 0.6);
+  const ideal = isLost ? origin ?? middle : between(middle, border(to, middle, 0), 0.25);
   const box = freeBox(pill, ideal, taken, plan) ?? { ...middle, width: 0, height: 0 };
   const [start, via, end] = route(from, box, to, plan);
   taken.push(box);
   placed(pill, box);
   links.append(bentArrow(start, via, isLost ? between(border(box, end, 0), end, 0.4) : end, style, plan));
   if (delay) pill.animate([origin ?? start, box].map(offsets), { duration: delay, easing: "ease-in-out" });
+}
+
+/**
+ * Draws what the step sends to processes that will never receive it, which a system does not keep in flight.
+ * @param {Player} player @param {Step} step @param {Scene} scene
+ */
+function drawUnreceived({ frame, at }, { process, receivers }, { links, plan, nodes }) {
+  if (process === null) return;
+  for (const id of new Set(receivers)) {
+    const isGone = ["stopped", "Byzantine"].includes(frame.processes[id]?.status);
+    if (!isGone || frame.messages.some(({ to, sent }) => to === id && sent === at)) continue;
+    const [start, via, end] = route(nodes[process], midway(nodes[process], nodes[id], plan), nodes[id], plan);
+    const style = frame.processes[id].status === "stopped" ? "lost" : "new";
+    links.append(bentArrow(start, via, style === "lost" ? between(via, end, 0.6) : end, style, plan));
+  }
 }
 
 /** Splits `NAME(FIELDS)`, because only the stage has room for the fields. @param {string} label */
@@ -113,7 +131,7 @@ function midway(from, to, { font, width, height }) {
   const center = { x: width / 2, y: height / 2 };
   if (from === to) return between(border(from, center, 0), center, 0.4);
   const middle = between(border(from, to, 0), border(to, from, 0), 0.5);
-  const shift = 0.6 * font / (Math.hypot(to.x - from.x, to.y - from.y) || 1);
+  const shift = (isOnStage() ? 1.6 : 0.6) * font / (Math.hypot(to.x - from.x, to.y - from.y) || 1);
   return { x: middle.x - shift * (to.y - from.y), y: middle.y + shift * (to.x - from.x) };
 }
 

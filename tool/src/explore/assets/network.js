@@ -31,7 +31,7 @@ function drawNetwork(player, isAnimated, milliseconds = STEP_DURATION / player.s
   panel.style.fontSize = `${plan.font}px`;
   panel.inert = false;
   player.animations = [(time) => byId("clock").textContent = hasClock ? duration(time) : ""];
-  fill(panel, [links, isStage && drawTimeline(player, plan.axis)]);
+  fill(panel, [links, isStage && drawTimeline(player, plan.axis), isStage && drawSharedRing(player)]);
   links.append(...cutLinks(player, nodes, plan.font));
   for (const [id, box] of nodes.entries()) {
     const node = panel.appendChild(placed(processButton(player, id, hasClock), box));
@@ -97,7 +97,10 @@ function processButton(player, id, hasClock) {
   const process = player.frame.processes[id];
   const isCurrent = player.frame.step?.process === id && !player.playback?.isTimed;
   const flags = `${isCurrent ? "current" : ""} ${player.sides[id] ? `isolated side-${player.sides[id]}` : ""}`;
-  const role = process.status === "up" ? process.picture?.role : process.status;
+  const status = process.status !== "up" && process.status;
+  const role = isOnStage()
+    ? [process.picture?.role, status].filter(Boolean).join(", ")
+    : status || process.picture?.role;
   return button(
     { id: `process-${id}`, class: `node ${roleColor(process)} ${process.status} ${flags}` },
     () => processMenu(player, id),
@@ -110,7 +113,9 @@ function processButton(player, id, hasClock) {
 function shownTimers(player, id) {
   const timers = player.frame.world?.timers.filter(([process]) => process === id) ?? [];
   timers.sort((a, b) => +player.isBackground(a[1]) - +player.isBackground(b[1]) || a[1].localeCompare(b[1]));
-  return timers.slice(0, 2);
+  // The stage has a periodic timer only for a process that has no other.
+  const count = isOnStage() ? timers.filter(([, name]) => !player.isBackground(name)).length : 2;
+  return timers.slice(0, Math.max(1, Math.min(count, 2)));
 }
 
 /** Returns a bar for each timer. @param {Player} player @param {number} id @param {boolean} hasClock */
@@ -121,7 +126,7 @@ function countdowns(player, id, hasClock) {
     // Without a clock, a timer may fire at any moment.
     if (!hasClock) return fill(bar, [`${shortened(name, 14)} timer`]);
     player.animations.push((time) => {
-      bar.textContent = `${shortened(name || "Timer", 10)} ${duration(Math.max(0, due - time))}`;
+      bar.textContent = `${shortened(name || "Timer", isOnStage() ? 14 : 10)} ${duration(Math.max(0, due - time))}`;
       bar.style.setProperty("--left", `${100 * (1 - progress(time, [set, due]))}%`);
     });
     return bar;

@@ -38,7 +38,10 @@ function sentence({ kind, text, label }) {
   if (kind === "request" && !text.includes(", but the process")) {
     return `${text.split(" is asked to ")[0]} is asked to ${label}`;
   }
-  if (kind === "timeout") return shortened(text.replace(/: (Layer\()?\(\)\)?$/, ""), 200);
+  if (kind === "timeout" && !text.includes(", but the process")) {
+    return `${text.split(" times out")[0]} times out${label === "()" ? "" : `: ${label}`}`;
+  }
+  if (kind === "lose" && text.endsWith(" is lost")) return `${text.split(/ {2}/)[0]}: ${label} is lost.`;
   if (kind === "lie") return `${text.match(/^.*? → .*?(?= {2})/)?.[0]}: ${label}, a Byzantine message.`;
   const parts = text.match(/^(.*?)(p\d.*?) → (.*?) {2}.*?(, (?:and a copy stays|but the process) .*)?$/);
   if (!parts || !["deliver", "duplicate"].includes(kind)) return shortened(text, 200);

@@ -44,7 +44,7 @@ function drawBlocks(player, id, draw) {
     element?.classList.toggle("changed", !old.includes(JSON.stringify(block)));
     return element;
   });
-  const results = process.results.slice(player.isPlayground && player.processes.length > 3 ? -1 : -3)
+  const results = process.results.slice(player.isPlayground && player.processes.length > 3 ? -1 : isOnStage() ? -2 : -3)
     .map(([at, text]) =>
       html("span", { class: `result ${at > player.since ? "changed" : ""}` }, `⇒ ${shortened(text, 90)}`)
     );
@@ -113,7 +113,7 @@ function drawTable(headings, rows) {
 
 /** @param {[string, boolean][]} points */
 function drawRing(points) {
-  const radius = Math.max(25, 4 * points.length);
+  const radius = Math.max(25, 5 * points.length);
   const middle = radius + 13;
   const dots = points.flatMap(([name, isHighlighted], index) => {
     const angle = 2 * Math.PI * index / points.length;

@@ -50,7 +50,8 @@ async function passTime(player, seconds) {
     await player.show(player.at + 1);
   } else if (time >= next) {
     const frames = await player.preview("n", player.isPlayground ? time : next);
-    if (player.isHeld) return;
+    // The user may have paused meanwhile, and be about to click on what the page shows.
+    if (player.isHeld || !player.playback) return;
     const violation = frames.findIndex((frame) => violations(frame) > violations(player.frame));
     player.append("n", violation < 0 ? frames : frames.slice(0, violation + 1));
     await player.show(Infinity);

@@ -8,6 +8,8 @@ const GAP = { x: 12, y: 6 };
 const MARGIN = 1.1;
 /** The height of an interval on the time axis, in ems. */
 const INTERVAL_HEIGHT = 1.35;
+/** The width of the ring beside the processes, in ems. */
+const RING_WIDTH = 11;
 /** The smallest font size in pixels. Below it, the processes move closer together instead. */
 const FONT_MIN = 9;
 /** The number of entries of a numbered log that a process shows. */
@@ -32,8 +34,11 @@ function planStage(player) {
   const timelines = views.map(intervals);
   const times = timelines.flat().flatMap(({ interval }) => [interval[1], interval[2]]);
   const timelineHeight = INTERVAL_HEIGHT * Math.max(...timelines.map((it) => it.length));
-  const plans = measureCards(views).map((sizes) => largestPlan(sizes, width, height, timelineHeight));
-  const best = plans.reduce((best, plan) => plan.font > best.font ? plan : best);
+  const reserved = { x: views.some((view) => sharedRing(view).length) ? RING_WIDTH : 0, y: timelineHeight };
+  const plans = measureCards(views).map((sizes) => largestPlan(sizes, width, height, reserved));
+  // Wider processes wrap fewer lines, which is worth a slightly smaller font.
+  const merit = (/** @type {Plan} */ { font, boxes }) => font * (boxes[0].width / font) ** 0.2;
+  const best = plans.reduce((best, plan) => merit(plan) > merit(best) ? plan : best);
   const plan = { ...best, axis: [Math.min(...times), Math.max(...times)] };
   player.plans.clear();
   player.plans.set(key, plan);
@@ -67,13 +72,14 @@ function measureCards(views) {
 
 /**
  * Arranges processes of these sizes along the edge of the stage, with the largest font that leaves room for messages.
- * @param {{width: number, height: number}[]} sizes @param {number} width @param {number} fullHeight
- * @param {number} timelineHeight @returns {Plan}
+ * @param {{width: number, height: number}[]} sizes @param {number} fullWidth @param {number} fullHeight
+ * @param {Point} reserved the ems at the right and at the bottom that must stay free @returns {Plan}
  */
-function largestPlan(sizes, width, fullHeight, timelineHeight) {
+function largestPlan(sizes, fullWidth, fullHeight, reserved) {
   const anchors = ringAnchors(sizes.length);
-  for (let font = Math.max(FONT_MIN, Math.floor(Math.min(width / 36, fullHeight / 20)));; font--) {
-    const height = fullHeight - timelineHeight * font;
+  for (let font = Math.max(FONT_MIN, Math.floor(Math.min(fullWidth / 40, fullHeight / 20)));; font--) {
+    const width = fullWidth - reserved.x * font;
+    const height = fullHeight - reserved.y * font;
     const boxes = sizes.map((size, id) => {
       const box = { width: size.width * font, height: size.height * font };
       const first = { x: box.width / 2 + MARGIN * font, y: box.height / 2 + MARGIN * font };
@@ -104,11 +110,10 @@ function ringAnchors(count) {
   return stretched(angles.map((angle) => -Math.cos(angle))).map((y, id) => ({ x: xs[id], y }));
 }
 
-/** Returns the picture of a process without its intervals and empty rows. @param {Player} player @param {number} id */
+/** Returns the picture of a process, without the shared blocks. @param {Player} player @param {number} id */
 function drawFacts(player, id) {
   const indices = visibleIndices(player.processes.flatMap((it) => it.picture?.blocks ?? []), ENTRIES_MAX);
-  const isShown = (/** @type {Block} */ block) => !block.interval && block.row?.[1] !== "–";
-  return drawBlocks(player, id, (block) => isShown(block) ? drawBlock(block, [], indices) : null);
+  return drawBlocks(player, id, (block) => block.interval || block.ring ? null : drawBlock(block, [], indices));
 }
 
 /** @param {Player} player @param {number} id @param {HTMLElement} node @param {Box} box */
@@ -120,7 +125,7 @@ function extendToCard(player, id, node, box) {
   /** @type {Record<string, string>} */
   const events = {
     request: step.label,
-    timeout: `${step.label.split("(")[0]} timer fires`,
+    timeout: step.label === "()" ? "timeout" : `timeout: ${step.label}`,
     crash: "crashes",
     stop: "crashes",
     recover: "restarts",
@@ -158,8 +163,30 @@ function drawTimeline(player, axis) {
   // A step between two sentences may have intervals that the plan does not.
   const times = [...axis.filter(Number.isFinite), ...all.flatMap(({ interval }) => [interval[1], interval[2]])];
   const ends = [Math.min(...times), Math.max(...times)];
-  const rows = all.map(({ id, interval: [name, from, to] }) => drawInterval([`p${id} ${name}`, from, to], ends));
+  const rows = all.map(({ id, interval: [name, from, to] }) => drawInterval([`p${id}: ${name}`, from, to], ends));
   return html("div", { class: "timeline" }, ...rows);
+}
+
+/** Merges the rings of all processes: a new point follows its predecessor in its own ring. @param {Player} player */
+function sharedRing({ processes }) {
+  /** @type {[string, boolean][]} */
+  const points = [];
+  for (const { ring = [] } of processes.flatMap((process) => process.picture?.blocks ?? [])) {
+    let place = -1;
+    for (const [name, isHighlighted] of ring) {
+      const known = points.findIndex(([other]) => other === name);
+      place = known < 0 ? place + 1 : known;
+      if (known < 0) points.splice(place, 0, [name, isHighlighted]);
+      else points[known][1] ||= isHighlighted;
+    }
+  }
+  return points;
+}
+
+/** @param {Player} player */
+function drawSharedRing(player) {
+  const points = sharedRing(player);
+  return points.length > 0 && html("div", { class: "shared-ring" }, drawRing(points), html("small", {}, "clockwise ↻"));
 }
 
 /**
