@@ -7,7 +7,9 @@ use tokio::time::Instant;
 
 #[derive(Clone, Copy, Default)]
 pub struct Faults {
-    /// The longest time that a sync takes.
+    /// The time that every sync takes.
+    pub sync_time: Duration,
+    /// The longest further time that a sync takes.
     pub disk_delay: Duration,
     /// The longest time that its packets take.
     pub network_delay: Duration,

@@ -55,7 +55,8 @@ impl Process {
     }
 
     pub fn disk_delay(&self) -> Duration {
-        self.world().up_to(self.faults(|faults| faults.disk_delay))
+        let faults = self.faults(|faults| *faults);
+        faults.sync_time + self.world().up_to(faults.disk_delay)
     }
 
     pub fn spawn(&self, task: BoxFuture<()>) {

@@ -18,6 +18,8 @@ mod gate;
 #[cfg(all(test, checkers))]
 mod model;
 mod pace;
+#[cfg(test)]
+mod tests;
 
 pub(super) use gate::Gate;
 

@@ -3,8 +3,8 @@
 //! A leader holds them only while that shortens the calls:
 //!
 //! - Its syncs must be slow. With fast ones, calls spend their time on the CPU, which should not idle.
-//! - Its followers must be near. It waits for a quorum for at most as long as a sync takes, and stops trying for a while
-//!   if that was too short twice in a row.
+//! - Its followers must be near. It waits for a quorum for at most as long as a sync takes, and stops trying for a
+//!   while if that was too short twice in a row.
 //! - The last round must not have been full.
 
 use crate::runtime::env::Tunable;

@@ -132,6 +132,14 @@ impl Sandbox {
         lock(&self.world.disk).replace(id, Vec::new());
     }
 
+    /// Makes each sync of a founder take this long.
+    #[cfg(test)]
+    pub(crate) fn set_sync_time(&self, time: std::time::Duration) {
+        for id in 0..self.replicas {
+            self.world.faults(id, |faults| faults.sync_time = time);
+        }
+    }
+
     /// Runs the start of replica `id` on its machine.
     pub(crate) async fn start<T: Send + 'static>(
         &self,
