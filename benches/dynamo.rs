@@ -1,21 +1,17 @@
-//! Dynamo's anti-entropy traffic, its clock size, its puts per second beside the Raft store, and large siblings.
+//! Dynamo's anti-entropy traffic, its clock size, its puts per second, and large siblings.
 //!
 //! `cargo bench -p synod-benches --bench dynamo -- [KEYS [PUTS]]`. The defaults are 1,000,000 and 200,000; under
 //! `cargo test` they are 2,000.
 
 use std::net::TcpListener;
 use std::path::Path;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 use synod::by_hand::Cluster;
 use synod::bytes::Bytes;
-use synod::consensus::raft;
 use synod::replication::dynamo::{Context, Dynamo, Indication, Message, Request, Timer};
-use synod::runtime::store::disk::Changes;
 use synod::runtime::transport::size_on_wire;
-use synod::runtime::{Config, Node, dynamo::Client};
-use synod::service::key_value::{Condition, Key, KeyspaceServer, keyspace::Action, keyspace_server};
+use synod::runtime::{Config, dynamo::Client};
+use synod::service::key_value::Key;
 use tokio::task::JoinSet;
 
 const NODES: usize = 5;
@@ -151,42 +147,6 @@ async fn large_siblings(directory: &Path) {
     stop_dynamo(&nodes).await;
 }
 
-/// The actor, the storage and the early messages are those of `synod-kv`. Clients send their puts to the leader.
-async fn raft_rate(nodes: usize, puts: u64, directory: &Path) -> f64 {
-    let (addresses, mut nodes) = (addresses(nodes), Vec::new());
-    for id in 0..addresses.len() {
-        let node = Node::builder(keyspace_server(addresses.len())).config(Config::new(id, &addresses));
-        let node = node.sending_early(KeyspaceServer::may_precede_save);
-        nodes.push(node.open_as::<Changes>(directory.join(id.to_string()), "raft").await.expect("the node starts"));
-    }
-    let value = Bytes::from([0; 100]);
-    let propose = move |number| {
-        let command = Action::Put { key: key(number), value: value.clone(), condition: Condition::Always };
-        raft::Request::Propose { number, command }
-    };
-    let all = nodes.clone();
-    let leader = Arc::new(AtomicUsize::new(0));
-    let put = move |number| {
-        let (all, leader, request) = (all.clone(), leader.clone(), propose(number));
-        async move {
-            loop {
-                let id = leader.load(Relaxed);
-                match all[id].call_numbered(request.clone(), number, |it| Some(it.number())).await.expect("it runs") {
-                    raft::Indication::Applied { .. } => return,
-                    response if response.is_too_early() => tokio::time::sleep(Duration::from_millis(1)).await,
-                    _ => _ = leader.compare_exchange(id, (id + 1) % all.len(), Relaxed, Relaxed),
-                }
-            }
-        }
-    };
-    put(puts).await;
-    let rate = rate(puts, put).await;
-    for node in nodes {
-        node.shutdown().await.expect("the node stops");
-    }
-    rate
-}
-
 fn main() {
     let is_benchmark = std::env::args().any(|argument| argument == "--bench");
     let mut sizes = std::env::args().skip(1).filter_map(|argument| argument.parse().ok());
@@ -198,9 +158,8 @@ fn main() {
     let directory = || tempfile::tempdir_in(program.parent().expect("it is in a directory")).expect("a new directory");
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     for nodes in [3, NODES] {
-        let dynamo = runtime.block_on(dynamo_rate(nodes, puts, directory().path()));
-        let raft = runtime.block_on(raft_rate(nodes, puts, directory().path()));
-        println!("puts per second on {nodes} nodes: Dynamo {dynamo:.0}, Raft {raft:.0}, ratio {:.2}", dynamo / raft);
+        let rate = runtime.block_on(dynamo_rate(nodes, puts, directory().path()));
+        println!("puts per second on {nodes} nodes: {rate:.0}");
     }
     if is_benchmark {
         runtime.block_on(large_siblings(directory().path()));

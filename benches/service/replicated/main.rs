@@ -4,7 +4,8 @@
 //! # On the machine's own disk. The cores must be idle.
 //! cargo run --release -p synod-service-bench --bin replicated-bench
 //! # The number of syncs that a call waits for in a row. Busy cores hardly change it.
-//! cargo run --release -p synod-service-bench --bin replicated-bench -- --sync-ms 80 --clients 15 --all-nodes --pause-ms 320
+//! cargo run --release -p synod-service-bench --bin replicated-bench -- \
+//!     --sync-ms 80 --clients 15 --all-nodes --pause-ms 320
 //! ```
 //!
 //! Each side is three processes on loopback, which sync every command before it is acknowledged. The clients are tasks
