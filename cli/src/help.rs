@@ -20,6 +20,7 @@ Examples:
   synod explore paxos                       step through the states in a browser
   synod conform paxos                       check the actors against their TLA+ specification
   synod simulate paxos --seed 7             simulate with random schedules and faults
+  synod assignment perfect_links            create a crate for a graded assignment
   synod cluster                             run a replicated key-value store on this machine
   synod replay paxos FILE…                  replay node recordings
   synod check-history history.edn           check a client history for linearizability

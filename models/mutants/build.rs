@@ -55,6 +55,10 @@ const IN_LESSONS: &[&str] = &[
     "uniform/delivers_without_quorum.diff",
 ];
 
+/// The algorithms whose mutants the graders of the assignments are tested with. Their copies are public.
+const GRADED: &[&str] =
+    &["abd", "causal", "or_set", "paxos", "perfect", "raft", "raft_broadcast", "two_phase", "uniform"];
+
 /// The name of the copy that an algorithm's mutants share.
 const SHARED: &str = "switched";
 

@@ -1,6 +1,6 @@
 //! Finds an algorithm and its systems, and makes their copies modules of this package.
 
-use crate::{Result, copier};
+use crate::{GRADED, Result, copier};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -72,12 +72,31 @@ impl<'a> Original<'a> {
             })?;
         }
         Ok(format!(
-            "pub mod {name} {{\n#[path = {:?}] mod algorithm;\n#[path = {:?}] pub(crate) mod systems;\n{}{}}}\n",
+            "pub mod {name} {{\n#[path = {:?}] mod algorithm;\n#[path = {:?}] pub(crate) mod systems;\n{}{}{}}}\n",
             out.join("algorithm/mod.rs"),
             out.join("systems/mod.rs"),
             if is_public { "pub use {algorithm::*, systems::spec};\n" } else { "" },
             if self.algorithm == "raft" && cfg!(feature = "all") { "pub use systems::soak;\n" } else { "" },
+            self.for_graders(&out)?,
         ))
+    }
+
+    /// Returns the items that export the copy in `out` to the tests of the assignments' graders.
+    fn for_graders(&self, out: &Path) -> Result<String> {
+        if !cfg!(feature = "all") || !GRADED.contains(&self.algorithm) {
+            return Ok(String::new());
+        }
+        let mut items = "pub use algorithm::*;\n".to_string();
+        // Raft is graded as a broadcast.
+        if self.algorithm == "raft" {
+            let files = read_module(self.root, Path::new("src/broadcast/raft_broadcast"))?;
+            let source = files.values().next().ok_or("the broadcast on Raft has no source")?;
+            let copied = [("consensus::raft".to_string(), "super::algorithm".to_string())];
+            let file = out.join("broadcast.rs");
+            fs::write(&file, without_tests(&copier::algorithm(source, &copied)))?;
+            items += &format!("#[path = {file:?}] pub mod broadcast;\n");
+        }
+        Ok(items)
     }
 
     /// Rewrites the file `below` of the systems to compile outside their package, and to use the copy `name`.

@@ -17,6 +17,10 @@
 //! spec::conformance(DeliveryOrder::Any, scripted).explore().is_not_refused();
 //! ```
 //!
+//! These workloads have perfect links, and an exhaustive search needs a finite number of states. An actor that
+//! retransmits forever needs a network with a limit on [`copies`](synod::system::Network::copies). To test an actor
+//! without choosing a network or a workload, use a grader of the feature `assignments`.
+//!
 //! On [nodes](crate::nodes), run [`NodeWorkload`] and check the recordings with [`Oracle`]:
 //!
 //! ```no_run
@@ -142,7 +146,7 @@ impl Deliveries {
         self.correct().all(|process| contains(self.by(process), messages))
     }
 
-    fn is_valid(&self) -> bool {
+    pub(crate) fn is_valid(&self) -> bool {
         let from = |sender| self.broadcast.iter().filter(move |((by, _), _)| *by == sender);
         let messages = |sender| from(sender).map(|(message, copies)| (*message, *copies)).collect();
         self.correct().all(|sender| self.delivered_by_the_correct(&messages(sender)))
@@ -158,11 +162,11 @@ impl Deliveries {
         self.delivered.iter().flatten().all(|(message, _)| self.broadcast.contains_key(message))
     }
 
-    fn is_agreed(&self) -> bool {
+    pub(crate) fn is_agreed(&self) -> bool {
         self.correct().all(|process| self.delivered_by_the_correct(self.by(process)))
     }
 
-    fn is_uniformly_agreed(&self) -> bool {
+    pub(crate) fn is_uniformly_agreed(&self) -> bool {
         self.delivered.iter().all(|messages| self.delivered_by_the_correct(messages))
     }
 

@@ -104,6 +104,8 @@ pub fn one_loss<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, D
 
 /// Adds a workload in which process 0 broadcasts, a partition separates processes 0 and 1 from process 2, and one
 /// process may crash.
+///
+/// The partition only delays messages, so an actor need not retransmit. [`over_links`] loses one.
 pub fn partition<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let network = Network::unordered().partition([0, 1], [2]);
     let system = script(system.network(network).crash_stop(1), 0, [1]);
