@@ -161,7 +161,7 @@ async fn replicas_are_upgraded_one_at_a_time(engine: Engine) {
     let third = open_new(cluster.options(2).timeout(Duration::from_secs(1))).await;
     assert_eq!(balance(&third).await, 100);
     let error = third.propose(Inserted::Refund(1)).await.unwrap_err();
-    assert!(error.outcome() == Outcome::NotApplied && error.to_string().contains("not all members"), "{error}");
+    assert!(error.outcome() == Outcome::NotApplied && error.to_string().contains("a version after 0"), "{error}");
 
     old[1].shutdown().await.unwrap();
     let second = open_new(cluster.options(1)).await;

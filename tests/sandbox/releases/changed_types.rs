@@ -65,7 +65,9 @@ async fn a_held_version_can_be_rolled_back_until_it_is_confirmed() {
     }
     cluster.deploy(Held).await;
     cluster.pods[0].submit("b").await.unwrap();
-    assert_refused(cluster.pods[0].propose(urgent("x")).await, "confirm a version that is held");
+    assert_refused(cluster.pods[0].propose(urgent("x")).await, "call confirm_version");
+    // All members have the variant, so the error must not advise upgrading or removing them.
+    assert_refused(cluster.pods[0].propose(new::Command::Clear).await, "`Clear` needs a version after 0");
     cluster.assert_state(0, "ab").await;
 
     cluster.restart(1, Old).await;

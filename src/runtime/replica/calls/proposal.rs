@@ -44,12 +44,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
             match timeout(shared.timeout, upgraded).await {
                 Ok(true) => {}
                 Ok(false) => return Err(shared.stopped().await),
-                Err(_) => {
-                    return Err(Error::Unavailable(format!(
-                        "the command needs a version after {version}, which not all members are ready for; upgrade and \
-                         start them or remove them, and confirm a version that is held"
-                    )));
-                }
+                Err(_) => return Err(needs_next_version("the command", version)),
             }
         }
     }
@@ -106,6 +101,9 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
             match timeout(self.shared.timeout, restrictions.changed()).await {
                 Ok(Ok(())) => {}
                 Ok(Err(_)) => return Err(self.stopped().await),
+                Err(_) if restrictions.borrow().of_next_version.contains(&name) => {
+                    return Err(needs_next_version(&format!("the variant `{name}`"), *self.shared.version.borrow()));
+                }
                 Err(_) => {
                     return Err(Error::Unavailable(format!(
                         "not all members are known to have the variant `{name}`; upgrade and start them, or remove them"
@@ -114,4 +112,11 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
             }
         }
     }
+}
+
+fn needs_next_version(subject: &str, version: u32) -> Error {
+    Error::Unavailable(format!(
+        "{subject} needs a version after {version}; it takes effect once every member runs it, and if it is held, once \
+         you call confirm_version"
+    ))
 }

@@ -182,11 +182,9 @@ impl Program {
         let is_converted = upgrades.converts_commands_of(self.common_version);
         let in_effect = self.format_in_effect.as_ref().map(|format| &format.command);
         let old_command = in_effect.filter(|old| !is_converted && *old != own);
-        let mut variants = BTreeSet::from_iter(self.lacking.values().flatten().cloned());
-        if let Some(old) = old_command {
-            variants.extend(own.added_variants(old));
-        }
-        Restrictions { variants, old_command: old_command.cloned() }
+        let of_next_version = old_command.map(|old| own.added_variants(old)).unwrap_or_default();
+        let variants = self.lacking.values().flatten().chain(&of_next_version).cloned().collect();
+        Restrictions { variants, of_next_version, old_command: old_command.cloned() }
     }
 
     /// Assumes that the `peers` still run what this replica ran before, or something older.
@@ -227,6 +225,8 @@ impl Program {
 pub(crate) struct Restrictions {
     /// The variants that some member may lack.
     pub variants: BTreeSet<String>,
+    /// Those among them that the version in effect lacks. They wait for the next one, even if all members have them.
+    pub of_next_version: BTreeSet<String>,
     /// The command type of the version in effect, if it is another and has no conversion.
     pub old_command: Option<Shape>,
 }
