@@ -177,8 +177,8 @@ async fn a_request_above_the_limit_is_refused_and_has_no_effect() {
     let refused = zero.request(send(101)).await.unwrap_err();
     assert_eq!(
         refused.to_string(),
-        "request of 110 bytes exceeds the limit of 109 bytes and had no effect; split it, or raise \
-         Builder::request_limit"
+        "request of 110 bytes exceeds the limit of 109 bytes and had no effect; split it, or, on a node that you \
+         build yourself, raise Builder::request_limit"
     );
     assert!(matches!(zero.call(send(200), |_, _| true).await, Err(Error::TooLarge { size: 209, limit: 109 })));
     assert!(matches!(one.request(send(64 << 20)).await, Err(Error::TooLarge { limit: REQUEST_LIMIT, .. })));

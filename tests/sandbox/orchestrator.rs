@@ -104,3 +104,36 @@ async fn a_later_member_does_not_run_on_the_volume_of_another() {
     cluster.pod(0).add_voter(1, sandbox.address(3)).await.unwrap();
     assert_eq!(cluster.open(3, moved).await.unwrap().id(), 1);
 }
+
+/// Each founder asks the others whether they know it, while they ask too.
+#[tokio::test(start_paused = true)]
+async fn founders_that_start_together_wait_for_no_timeout() {
+    let cluster = Orchestrator::new(3);
+    let open = |machine| cluster.open(machine, cluster.options(machine));
+    let began = tokio::time::Instant::now();
+    let _pods = tokio::try_join!(open(0), open(1), open(2)).unwrap();
+    assert!(began.elapsed() < Duration::from_millis(100), "{:?}", began.elapsed());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_founder_that_may_not_found_and_finds_no_cluster_names_the_option() {
+    let cluster = Orchestrator::new(3);
+    let error = cluster.open(0, cluster.options(0).never_found()).await.err().unwrap().to_string();
+    assert!(error.contains("is empty, and with never_found") && error.contains("restore a backup"), "{error}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_wiped_founder_waits_for_the_others_to_elect_a_leader() {
+    let mut cluster = Orchestrator::new(3);
+    assert!(cluster.settle().await);
+    cluster.write_everywhere().await;
+    cluster.wipe(0).await;
+    cluster.sandbox.partition([1]);
+    let heal = async {
+        sleep(Duration::from_secs(12)).await;
+        cluster.sandbox.heal();
+    };
+    let options = cluster.options(0).timeout(Duration::from_secs(30));
+    let (replacement, ()) = tokio::join!(cluster.open(0, options), heal);
+    assert_eq!(replacement.unwrap().id(), 3);
+}

@@ -122,7 +122,7 @@ impl Site {
     }
 
     /// Refuses to create a directory if a peer has evidence that the node had one. Changes nothing.
-    pub async fn check_first_start(&self) -> Result<(), Error> {
+    pub async fn check_first_start(&self, tcp: &mut Tcp) -> Result<(), Error> {
         if self.is_replaceable || self.has_record() || fs::exists(&self.directory.join(disk::FILE)) {
             return Ok(());
         }
@@ -136,7 +136,7 @@ impl Site {
         // A node with an assigned ID must be refused after it has a record, so that it requests another ID next time.
         if !self.is_admitted
             && !self.discards_unused
-            && let Some(peer) = knowing_peer(&self.config).await
+            && let Some(peer) = tcp.rejecting_connections(knowing_peer(&self.config)).await
         {
             return Err(Error::LostState(format!("node {peer} has seen it with storage, but {path} has none")));
         }

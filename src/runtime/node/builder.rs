@@ -318,6 +318,11 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
     /// transport fails to start, the actor fails on startup, or the actor is a [crash-stop](crate::crash_stop)
     /// algorithm that has run before.
     pub async fn start(self) -> Result<Handle<A::Request, A::Indication>, Error> {
+        // An unoptimized caller has several copies of a future on its stack, and this one is large.
+        Box::pin(self.start_unboxed()).await
+    }
+
+    async fn start_unboxed(self) -> Result<Handle<A::Request, A::Indication>, Error> {
         in_runtime()?;
         let Builder { parts, transport, store } = self;
         let Parts { actor, config, expected, .. } = parts;

@@ -245,11 +245,11 @@ async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>
             "only replicas, CRDTs, Dynamo and Spanner support CBOR; remove the setting".into(),
         ));
     }
-    let tcp = match tcp {
+    let mut tcp = match tcp {
         Some(tcp) => tcp,
         None => host::Site::bind(&site.config).await?,
     };
-    site.check_first_start().await.map_err(|error| with_remedy(error, remedy))?;
+    site.check_first_start(&mut tcp).await.map_err(|error| with_remedy(error, remedy))?;
     let open = move || {
         let (mut store, members) = site.open::<S, F>(|_| true).map_err(|error| with_remedy(error, remedy))?;
         store.writes_deltas = TypeId::of::<F>() == TypeId::of::<Whole>();

@@ -115,9 +115,12 @@ async fn start_tasks<A: Application>(
     machine: A,
     given: Options,
 ) -> Result<(Arc<Inputs<A::Output>>, Arc<Shared>), Error> {
-    let tcp = Site::bind(&given.config).await?;
-    let (machine, options) =
-        if given.may_be_assigned() { Box::pin(resolve(machine, &given)).await? } else { (machine, given.clone()) };
+    let mut tcp = Site::bind(&given.config).await?;
+    let (machine, options) = if given.may_be_assigned() {
+        Box::pin(resolve(machine, &given, &mut tcp)).await?
+    } else {
+        (machine, given.clone())
+    };
     options.check()?;
     let Started { machine, node, shared, readiness, senders, program } = match options.engine {
         Engine::Raft => Box::pin(start_on::<Raft<StandIn>, A>(machine, options, tcp)).await?,
@@ -144,14 +147,14 @@ async fn start_tasks<A: Application>(
 }
 
 /// Finds the replica's ID, and checks its program if it joins.
-async fn resolve<A: Application>(machine: A, given: &Options) -> Result<(A, Options), Error> {
+async fn resolve<A: Application>(machine: A, given: &Options, tcp: &mut Tcp) -> Result<(A, Options), Error> {
     let machine = Arc::new(Mutex::new(machine));
     let check = |description: join::Description| -> BoxFuture<Result<(), Error>> {
         let machine = machine.clone();
         let options = given.clone();
         Box::pin(blocking::<A, _>(move || description.check(&*lock(&machine), &options)))
     };
-    let options = join::resolve(given, &check).await?;
+    let options = join::resolve(given, tcp, &check).await?;
     let machine = Arc::into_inner(machine).expect("each check has ended");
     Ok((machine.into_inner().unwrap_or_else(PoisonError::into_inner), options))
 }
@@ -165,7 +168,11 @@ struct Started<A> {
     program: Program,
 }
 
-async fn start_on<E: Consensus, A: Application>(machine: A, options: Options, tcp: Tcp) -> Result<Started<A>, Error> {
+async fn start_on<E: Consensus, A: Application>(
+    machine: A,
+    options: Options,
+    mut tcp: Tcp,
+) -> Result<Started<A>, Error> {
     let algorithm = options.algorithm::<A>();
     let mut site = Site::new(options.directory.clone(), RECORD, options.config.clone(), algorithm);
     site.founders = options.founders;
@@ -178,7 +185,7 @@ async fn start_on<E: Consensus, A: Application>(machine: A, options: Options, tc
     let (options, site) = &*place;
     let (machine, ()) =
         off_thread(machine, &place, |it, options, site| directory::check_first_start(it, options, site)).await?;
-    site.check_first_start().await?;
+    site.check_first_start(&mut tcp).await?;
     let (machine, (store, members, program)) = off_thread(machine, &place, directory::open::<E, A>).await?;
     let (machine, stored) = off_thread(machine, &place, |it, _, _| it.applied().map_err(Error::machine)).await?;
     let Some(origin) = members.get(ORIGIN) else {

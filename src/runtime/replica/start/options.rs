@@ -144,6 +144,9 @@ impl Options {
 
     /// Declares that the cluster exists. A founder with an empty directory then fails with [`Error::LostState`], even
     /// if no peer can reach it. Use it in production for every start after the first.
+    ///
+    /// With [`replace_if_wiped`](Self::replace_if_wiped), such a founder joins the running cluster instead. If it finds
+    /// none, it fails with [`Error::Unavailable`].
     pub fn never_found(mut self) -> Self {
         self.config.found = Some(false);
         self

@@ -162,6 +162,24 @@ impl Tcp {
         self.address
     }
 
+    /// Awaits `work`, and closes every connection that arrives meanwhile.
+    ///
+    /// A node with an empty directory asks its peers before it serves. Founders that start together would otherwise
+    /// wait for each other's answers until they time out.
+    pub(in crate::runtime) async fn rejecting_connections<T>(&mut self, work: impl Future<Output = T>) -> T {
+        let mut work = std::pin::pin!(work);
+        loop {
+            tokio::select! {
+                biased;
+                output = &mut work => return output,
+                accepted = self.listener.accept() => if accepted.is_err() {
+                    // The error would repeat at once. The transport reports it when it starts.
+                    return work.await;
+                }
+            }
+        }
+    }
+
     /// Sets the limits and timeouts.
     #[must_use]
     pub fn with_settings(mut self, settings: Settings) -> Self {

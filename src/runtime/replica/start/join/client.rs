@@ -3,7 +3,7 @@
 use super::{Description, INVALID_REQUEST, Membership, Request};
 use crate::runtime::Config;
 use crate::runtime::env::{self, BoxFuture, Tunable};
-use crate::runtime::host::{Members, Site, Succession, blocking};
+use crate::runtime::host::{Members, Site, Succession, blocking, knowing_peer};
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::members::roster::Join;
 use crate::runtime::replica::shared::Shared;
@@ -23,14 +23,9 @@ pub(crate) type Check<'c> = &'c (dyn Fn(Description) -> BoxFuture<Result<(), Err
 
 /// Returns the options with the ID that the replica's directory has, or else with one from the cluster. They are
 /// unchanged for a founder that finds no running cluster.
-pub(crate) async fn resolve(options: &Options, check: Check<'_>) -> Result<Options, Error> {
+pub(crate) async fn resolve(options: &Options, tcp: &mut Tcp, check: Check<'_>) -> Result<Options, Error> {
     let Some(stored) = read_record(options).await? else {
-        let may_found = options.contacts.is_none() && options.config.found != Some(false);
-        return if may_found && request(options, Request::Read).await.is_err() {
-            Ok(options.clone())
-        } else {
-            join(options, None, check).await
-        };
+        return tcp.rejecting_connections(found_or_join(options, check)).await;
     };
     let mut addresses = stored.configured();
     // Storage that was never admitted is empty, and may be discarded.
@@ -50,6 +45,33 @@ pub(crate) async fn resolve(options: &Options, check: Check<'_>) -> Result<Optio
             if options.contacts.is_some() { "; if it has moved, call add_voter on a member first" } else { "" };
         Err(Error::Invalid(format!("{path} belongs to replica {id}, whose address is not {address}{remedy}")))
     }
+}
+
+/// Returns the options of a replica whose directory is empty.
+async fn found_or_join(options: &Options, check: Check<'_>) -> Result<Options, Error> {
+    tracing::info!(directory = %options.directory.display(), "the directory is empty; looking for a running cluster");
+    let may_found = options.config.found != Some(false);
+    if options.contacts.is_some() || may_found && request(options, Request::Read).await.is_ok() {
+        return join(options, None, check).await;
+    }
+    let path = options.directory.display();
+    if !may_found {
+        return join(options, None, check).await.map_err(|error| match error {
+            Error::Unavailable(reason) => Error::Unavailable(format!(
+                "{reason}; {path} is empty, and with never_found a replica only joins a running cluster. If all \
+                 members have lost their data, restore a backup without that option"
+            )),
+            error => error,
+        });
+    }
+    // The lost directory may have been the leader's, so that the cluster answers only after an election.
+    let Some(peer) = knowing_peer(&options.config).await else { return Ok(options.clone()) };
+    join(options, None, check).await.map_err(|error| match error {
+        Error::Unavailable(reason) => {
+            Error::LostState(format!("node {peer} has seen it with storage, but {path} has none; {reason}"))
+        }
+        error => error,
+    })
 }
 
 /// Under an orchestrator a machine keeps its address. Unless the cluster has recorded a move, another member's volume
