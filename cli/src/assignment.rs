@@ -34,7 +34,7 @@ pub struct Assignment {
     name: Option<String>,
     /// A new or empty directory for the crate [default: NAME]
     directory: Option<PathBuf>,
-    /// Depend on Synod's repository at this URL instead of this checkout, so that the crate builds elsewhere
+    /// Depend on Synod's repository at this URL, so that the crate builds without this checkout
     #[arg(long, value_name = "URL", requires = "name")]
     git: Option<String>,
 }

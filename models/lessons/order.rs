@@ -82,7 +82,7 @@ pub const LESSONS: &[Lesson] = &[
                 "request p0 * Record",
                 "p0 records its coins, and sends a marker on every channel. The red line in the diagram is the cut.",
             ),
-            ("deliver p1 → p2 Coin", "Meanwhile, p1 passes its coin to p2."),
+            ("deliver p1 → p2 * Coin", "Meanwhile, p1 passes its coin to p2."),
             ("timeout p2 => sends * to p0", "p2 knows nothing of the snapshot yet, and sends a coin to p0."),
             ("deliver p0 → p1 Marker", "On its first marker, a process records its state and sends markers too."),
             ("deliver p0 → p2 Marker", "p2 records its state, without the coin."),

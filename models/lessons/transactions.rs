@@ -108,7 +108,10 @@ pub const LESSONS: &[Lesson] = &[
                 "deliver p0 → p1 Decision * Ok => shard.data",
                 "Its write becomes a new version, at the commit timestamp.",
             ),
-            ("deliver p3 → p0 Abort", "The other shard learns of the abort, and no lock remains."),
+            (
+                "deliver p1 → p0 Decision * Err(Conflict) => shard.held[(0, Exclusive",
+                "The other shard learns of the abort, and releases the lock that p3 has got meanwhile.",
+            ),
         ]),
     Lesson::new("optimistic", "Optimistic concurrency control", "optimistic/no_lost_update")
         .about(

@@ -76,7 +76,7 @@ fn labels_show_the_point_of_a_lesson() {
         ("raft-split-vote", "RequestVote(term 2)"),
         ("raft-failover", "AppendEntries(term 1, x=1)"),
         ("paxos-ballot", "Promise(1.p1, accepted 1 in 1.p0)"),
-        ("wound-wait", "Ended(abort: Conflict)"),
+        ("wound-wait", "Abort(Conflict)"),
         ("three-phase-partition", "Decided(Commit)"),
         ("three-generals", "p0 said retreat"),
         ("abd-write-back", "Answer(1 at 1.p0)"),

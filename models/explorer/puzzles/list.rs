@@ -60,8 +60,8 @@ pub const PUZZLES: &[Puzzle] = &[
         flaw: bug!("causal", "checks_fifo_order_only"),
         property: "causal order",
         story: "Causal broadcast promises that no process delivers a message before those that its sender had already \
-                delivered. A vector clock counts them: “2 after [1]” is message 2, which depends on one message from \
-                p0. Processes also relay what they receive. This version misreads the clock.",
+                delivered. A vector clock counts them: “Message(2, needs 1 from p0)” depends on one message of p0. \
+                Processes also relay what they receive. This version misreads the clock.",
         goal: "Make a process deliver a message before one that the message's sender had already delivered.",
         opening: &[],
         without: &["stop"],
@@ -112,8 +112,8 @@ pub const PUZZLES: &[Puzzle] = &[
         system: "ricart_agrawala/repeated_requests",
         flaw: bug!("ricart_agrawala", "timestamp_ties_not_broken"),
         property: "mutual exclusion",
-        story: "In the algorithm of Ricart and Agrawala, a process asks all others for the lock: Ask(1) is a request \
-                with Lamport timestamp 1. They reply with Agree, but a process that wants the lock itself waits if its \
+        story: "In the algorithm of Ricart and Agrawala, a process asks all others for the lock: Ask carries the \
+                request's Lamport time. They reply with Agree, but a process that wants the lock itself waits if its \
                 own request is earlier. This version compares the requests carelessly.",
         goal: "Make both processes hold the lock at once.",
         opening: &[],
