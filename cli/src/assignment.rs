@@ -1,6 +1,6 @@
 //! `synod assignment`: lists the assignments, or creates a crate for one.
 //!
-//! The statements and skeletons are read from `problems/assignments` in the checkout, on which the crate depends anyway.
+//! The statements and skeletons are read from `problems/assignments` in the checkout, on which the crate depends.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -12,6 +12,15 @@ pub type Files = BTreeMap<PathBuf, String>;
 const NO_SPECIFICATION: &str =
     "pub fn suite() -> synod_models::conformance::Suite { unreachable!() }\npub fn broadcasting() {}\n";
 
+/// Lets the tests of the graders reach the mutants that need other settings of Raft.
+const CONFIGURABLE_BROADCAST: &str = "
+impl<P> RaftBroadcast<P> {
+    pub fn configured(self, configure: fn(Raft<Order<P>>) -> Raft<Order<P>>) -> Self {
+        RaftBroadcast { raft: configure(self.raft), ..self }
+    }
+}
+";
+
 /// An algorithm's source, and its systems.
 pub struct Original<'a> {
     pub algorithm: &'a str,
@@ -93,7 +102,7 @@ impl<'a> Original<'a> {
             let source = files.values().next().ok_or("the broadcast on Raft has no source")?;
             let copied = [("consensus::raft".to_string(), "super::algorithm".to_string())];
             let file = out.join("broadcast.rs");
-            fs::write(&file, without_tests(&copier::algorithm(source, &copied)))?;
+            fs::write(&file, without_tests(&copier::algorithm(source, &copied)) + CONFIGURABLE_BROADCAST)?;
             items += &format!("#[path = {file:?}] pub mod broadcast;\n");
         }
         Ok(items)

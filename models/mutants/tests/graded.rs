@@ -10,7 +10,7 @@ use std::time::Duration;
 use synod::broadcast::{best_effort::BestEffort, causal::Causal, eager::Eager, uniform::Uniform};
 use synod::crdt::{Replica, state_based::StateBased};
 use synod::link::{perfect::PerfectLinks, stubborn::StubbornLinks};
-use synod::quorum::Majority;
+use synod::quorum::{Majority, ReadWrite};
 use synod::stack::{Stack, linked};
 use synod_mutants::{with_mutant, wrong};
 use synod_problems::assignments::{self, Grader, Stage};
@@ -41,10 +41,10 @@ macro_rules! designs {
 }
 
 impl Design {
-    /// Returns the first stage that fails, and the violated property.
+    /// Returns a stage that fails, and the violated property. The last stages have the most faults, so they come first.
     fn failure(&self, effort_percent: u32) -> Option<(Stage, &'static str)> {
         let grader = (self.grader)().effort_percent(effort_percent);
-        let mut stages = grader.stages().into_iter().filter(|stage| *stage <= self.last_stage);
+        let mut stages = grader.stages().into_iter().rev().filter(|stage| *stage <= self.last_stage);
         stages.find_map(|stage| Some((stage, grader.grade(stage).violated()?)))
     }
 }
@@ -84,21 +84,30 @@ fn perfect_links() {
     let small_window = designs!(perfect [switched] Restarts, {
         assignments::perfect_links::grader(|_| copy::PerfectLinks::new().max_inflight_messages(2))
     });
-    fails_mutants("perfect", &[&default, &small_window]);
+    let probing = designs!(perfect [switched] Restarts, {
+        let links = |_| copy::PerfectLinks::new().max_inflight_messages(4).max_inflight_bytes(70);
+        assignments::perfect_links::grader(links)
+    });
+    fails_mutants("perfect", &[&default, &small_window, &probing]);
 }
 
-/// Stubborn links pass duplicates on, which perfect links would hide.
+/// Perfect links hide the mutants that mishandle duplicates, and stubborn links those that forget a message.
 #[test]
 fn uniform_broadcast() {
-    let designs = designs!(uniform [switched, acks_keyed_by_sequence_only, duplicate_acks_counted] Crashes, {
+    let with_duplicates = designs!(uniform [switched, acks_keyed_by_sequence_only, duplicate_acks_counted] Crashes, {
         assignments::uniform_broadcast::grader(|n| linked(copy::Uniform::new(Majority::new(n)), StubbornLinks::new()))
     });
-    fails_mutants("uniform", &[&designs]);
+    let without_duplicates = designs!(uniform [switched] Crashes, {
+        assignments::uniform_broadcast::grader(|n| linked(copy::Uniform::new(Majority::new(n)), PerfectLinks::new()))
+    });
+    fails_mutants("uniform", &[&with_duplicates, &without_duplicates]);
 }
 
 #[test]
 fn causal_broadcast() {
-    let with_duplicates = designs!(causal [switched, buffers_duplicates, wrong_clock_entry_incremented, wrong_sender_reported] Loss, {
+    let with_duplicates = designs!(causal [
+        switched, buffers_duplicates, wrong_clock_entry_incremented, wrong_sender_reported
+    ] Loss, {
         let process = |n| linked(Stack::new(copy::Causal::new(), BestEffort::new(n)), StubbornLinks::new());
         assignments::causal_broadcast::grader(process)
     });
@@ -109,35 +118,61 @@ fn causal_broadcast() {
     fails_mutants("causal", &[&with_duplicates, &with_late_own_deliveries]);
 }
 
+/// Returns quorums that tell a read from a write. With them, a design cannot tolerate a crash.
+fn unequal_quorums(processes: usize, reads_all: bool) -> ReadWrite {
+    let new = if reads_all { ReadWrite::read_all_write_one } else { ReadWrite::read_one_write_all };
+    new(processes).expect("a workload has processes")
+}
+
 #[test]
 fn register() {
-    let designs = designs!(abd [switched] Restarts, {
+    let majorities = designs!(abd [switched] Restarts, {
         assignments::register::grader(|n| copy::Stubborn::new(copy::Abd::many_writers(Majority::new(n))))
     });
-    fails_mutants("abd", &[&designs]);
+    let read_one = designs!(abd [switched] Loss, {
+        assignments::register::grader(|n| copy::Stubborn::new(copy::Abd::many_writers(unequal_quorums(n, false))))
+    });
+    let read_all = designs!(abd [switched] Loss, {
+        assignments::register::grader(|n| copy::Stubborn::new(copy::Abd::many_writers(unequal_quorums(n, true))))
+    });
+    fails_mutants("abd", &[&majorities, &read_one, &read_all]);
 }
 
 #[test]
 fn two_phase_commit() {
-    let designs = designs!(two_phase [switched] Restarts, {
+    let plain = designs!(two_phase [switched] Restarts, {
         assignments::two_phase_commit::grader(|_| copy::TwoPhase::new(10 * TICK, TICK))
     });
-    fails_mutants("two_phase", &[&designs]);
+    let scalable = designs!(two_phase [switched] Restarts, {
+        assignments::two_phase_commit::grader(|_| copy::TwoPhase::new(10 * TICK, TICK).scalable())
+    });
+    fails_mutants("two_phase", &[&scalable, &plain]);
 }
 
 #[test]
 fn paxos() {
-    let designs = designs!(paxos [switched] Restarts, {
+    let majorities = designs!(paxos [switched] Restarts, {
         assignments::paxos::grader(|n| Stack::new(Reproposing, copy::Paxos::new(Majority::new(n))))
     });
-    fails_mutants("paxos", &[&designs]);
+    let read_one = designs!(paxos [switched] Loss, {
+        assignments::paxos::grader(|n| Stack::new(Reproposing, copy::Paxos::new(unequal_quorums(n, false))))
+    });
+    let read_all = designs!(paxos [switched] Loss, {
+        assignments::paxos::grader(|n| Stack::new(Reproposing, copy::Paxos::new(unequal_quorums(n, true))))
+    });
+    fails_mutants("paxos", &[&majorities, &read_one, &read_all]);
 }
 
 #[test]
 fn raft() {
-    let designs =
+    let default =
         designs!(raft [switched] Restarts, assignments::raft::grader(copy::broadcast::RaftBroadcast::<u8>::new));
-    fails_mutants("raft", &[&designs]);
+    // By default, a follower gets all missing entries in one message, which hides Figure 8 and its relatives.
+    let single_entries = designs!(raft [switched] Restarts, {
+        let configure = |raft: copy::Raft<_>| raft.max_message_entries(1).check_quorum();
+        assignments::raft::grader(|n| copy::broadcast::RaftBroadcast::<u8>::new(n).configured(configure))
+    });
+    fails_mutants("raft", &[&single_entries, &default]);
 }
 
 #[test]
@@ -158,7 +193,8 @@ fn or_set() {
     });
     let operations = designs!(or_set [switched] Crashes, {
         assignments::or_set::grader(|n| {
-            let replica = Stack::new(Replica::on_broadcast(copy::OrSet::default()), Stack::new(Causal::new(), Eager::new(n)));
+            let broadcast = Stack::new(Causal::new(), Eager::new(n));
+            let replica = Stack::new(Replica::on_broadcast(copy::OrSet::default()), broadcast);
             linked(Stack::new(reporting(), replica), PerfectLinks::new())
         })
     });

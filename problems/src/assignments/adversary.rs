@@ -1,15 +1,14 @@
 //! The first part of a sampled run: random steps with faults.
 //!
-//! Uniformly random steps rarely starve a process or keep a message for long, and most bugs need that. So a run consists
-//! of periods, each with its own rates of events and its own blocked links.
+//! Uniformly random steps rarely starve a process or keep a message for long, and most bugs need that. So a run
+//! consists of periods, each with its own rates of events and its own blocked links.
 
 use super::run::{Run, Violation};
-use super::scenario::{CONGESTED, Choice, Kind};
-use std::hash::{DefaultHasher, Hash, Hasher};
+use super::scenario::{CONGESTED, Choice, Kind, hash};
 use synod::random::Random;
 
 /// With more messages in flight, the adversary stops.
-const FLOODED: usize = 200;
+pub(super) const FLOODED: usize = 200;
 
 /// The weights of each kind of step, from which a period draws one.
 const WEIGHTS: [(Kind, &[usize]); 8] = [
@@ -64,7 +63,8 @@ pub(super) fn disturb(run: &mut Run<'_>, random: &mut Random) -> Result<(), Viol
     Ok(())
 }
 
-fn lose(run: &mut Run<'_>, is_lost: &dyn Fn(&Choice) -> bool) -> Result<(), Violation> {
+/// Loses the selected messages, if the stage allows that.
+pub(super) fn lose(run: &mut Run<'_>, is_lost: &dyn Fn(&Choice) -> bool) -> Result<(), Violation> {
     let choices = run.choices();
     let mut losses = choices.iter().filter(|choice| choice.kind == Kind::Lose && is_lost(choice));
     losses.try_for_each(|loss| run.take(&loss.step))
@@ -95,9 +95,7 @@ impl Period {
     }
 
     fn delays(&self, choice: &Choice) -> bool {
-        let mut hasher = DefaultHasher::new();
-        (self.salt, &choice.step).hash(&mut hasher);
-        hasher.finish().checked_rem(self.delays) == Some(0)
+        hash(&(self.salt, &choice.step)).checked_rem(self.delays) == Some(0)
     }
 
     /// Draws a kind of step by its weight, and then a step of that kind.

@@ -5,7 +5,7 @@ use super::run::{Run, Violation};
 use super::scenario::Scenario;
 use super::shrink::shrink;
 use super::timely::{self, IN_FLIGHT_MAX, TIMEOUTS_MAX};
-use super::{Stage, adversary};
+use super::{Stage, adversary, episodes};
 use std::io::Write;
 use synod::check::{Limit, Verdict, check};
 use synod::random::Random;
@@ -14,11 +14,11 @@ use synod::system::{AnyStep, NO_PANIC};
 /// The number of states that a stage searches, in all its workloads.
 const STATES: u64 = 100_000;
 /// The number of events that a stage simulates to check safety.
-const EVENTS: u64 = 1_000_000;
+const EVENTS: u64 = 300_000;
 /// The [work](Run::work) of a stage's sampled runs.
-const WORK: u64 = 8_000_000;
+const WORK: u64 = 16_000_000;
 /// The first stage runs after every edit, so it has only this fraction of these limits.
-const FIRST_STAGE_DIVISOR: u64 = 8;
+const FIRST_STAGE_DIVISOR: u64 = 10;
 /// The number of steps that are shown after the last request or fault of a run that makes no progress.
 const IDLE_STEPS_SHOWN: usize = 12;
 
@@ -117,7 +117,7 @@ impl Grader {
         Some(failure)
     }
 
-    /// The simulation's strategies find deep violations of safety much sooner than the runs that check progress.
+    /// The simulation's strategies find some violations of safety that the sampled runs miss.
     fn simulate(&self, scenario: &Scenario, events: u64, grade: &mut Grade) -> Option<Failure> {
         let simulation = scenario.uncongested.simulation().expect("the settings of a stage do not conflict");
         let failure = match simulation.search(Random::new(self.seed).next_number(), events) {
@@ -144,7 +144,8 @@ impl Grader {
             let mut random = Random::new(seeds.next_number());
             let timely_seed = seeds.next_number();
             let has_adversary = work > 0 && !scenario.is_always_timely;
-            let disturbed = if has_adversary { adversary::disturb(&mut run, &mut random) } else { Ok(()) };
+            let disturb = if random.below(3) == 0 { adversary::disturb } else { episodes::disturb };
+            let disturbed = if has_adversary { disturb(&mut run, &mut random) } else { Ok(()) };
             let result = disturbed.and_then(|()| timely::finish(&mut run, timely_seed, TIMEOUTS_MAX));
             grade.runs += 1;
             work += run.work;

@@ -24,6 +24,7 @@
 //! that counts its timeouts does not have. All limits are counts, so a grade does not depend on the machine's speed.
 
 mod adversary;
+mod episodes;
 mod grade;
 mod grader;
 mod program;

@@ -69,6 +69,10 @@ impl<'a> Run<'a> {
         self.in_flight
     }
 
+    pub fn history_hash(&self) -> u64 {
+        (self.scenario.history_hash)(&self.cursor.state())
+    }
+
     pub fn unmet_goal(&self) -> Option<&'static str> {
         (self.scenario.unmet_goal)(&self.cursor.state())
     }

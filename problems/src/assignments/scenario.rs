@@ -2,6 +2,7 @@
 
 use super::Stage;
 use stateright::{Expectation, Model, Property};
+use std::hash::{DefaultHasher, Hash, Hasher};
 use synod::event::{Data, Module};
 use synod::system::{AnyState, AnyStep, AnySystem, Local, Step, System, View};
 
@@ -52,6 +53,8 @@ pub(super) struct Scenario {
     pub is_always_timely: bool,
     pub classify: fn(AnyStep) -> Choice,
     pub in_flight: fn(&AnyState) -> usize,
+    /// A hash of the requests, indications and crashes that the properties have recorded.
+    pub history_hash: fn(&AnyState) -> u64,
     pub unmet_goal: Box<dyn Fn(&AnyState) -> Option<&'static str> + Send + Sync>,
 }
 
@@ -83,6 +86,7 @@ impl Scenario {
             is_always_timely: false,
             classify: classify::<A>,
             in_flight: |state| state.view(|view: View<'_, A, H>| view.messages.count()),
+            history_hash: |state| state.view(|view: View<'_, A, H>| hash(view.history)),
             unmet_goal: Box::new(move |state| state.view(unmet_goal)),
         }
     }
@@ -106,6 +110,12 @@ impl Scenario {
 /// Creates the actors of a workload.
 pub(super) fn actors<A>(new: &dyn Fn(usize) -> A, processes: usize) -> Vec<A> {
     (0..processes).map(|_| new(processes)).collect()
+}
+
+pub(super) fn hash(value: &impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
 }
 
 fn invariants(system: &AnySystem) -> Vec<Property<AnySystem>> {

@@ -6,7 +6,7 @@ use synod::system::{Limit, Network, System};
 /// The most duplicated messages in a run.
 const DUPLICATIONS: u8 = 4;
 /// The most crashes in a run whose processes restart.
-const RESTARTS: u8 = 4;
+const RESTARTS: u8 = 12;
 
 /// A fault model under which a solution is graded. In every stage, a timer may fire early or late.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

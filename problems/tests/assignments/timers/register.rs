@@ -1,5 +1,5 @@
-//! Every tick gossips the newest version, and echoes the receiver's last round. There are no queries or replies: a phase
-//! ends when a majority has echoed a round that began during the phase.
+//! Every tick gossips the newest version, and echoes the receiver's last round. There are no queries or replies: a
+//! phase ends when a majority has echoed a round that began during the phase.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};

@@ -41,8 +41,8 @@ impl<A: Application> Thread<A> {
 
     fn next_item(&mut self, peer: Id, cursor: Cursor) -> Result<Option<Item>, MachineError> {
         let size = self.shared.limits.transfer_item();
-        // A repeated first request must not begin the transfer again. The peer may have the index of the first snapshot,
-        // and would take the next one for the state at that index.
+        // A repeated first request must not begin the transfer again. The peer may have the index of the first
+        // snapshot, and would take the next one for the state at that index.
         if cursor.item == 0 && !self.awaits_state() && self.last_transfers.get(&peer) != Some(&cursor.transfer) {
             self.last_transfers.insert(peer, cursor.transfer);
             self.senders.remove(&peer);
