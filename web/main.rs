@@ -16,7 +16,8 @@ use worker::Output;
 
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
 
-static EXPLORER: LazyLock<Explorer> = LazyLock::new(|| Explorer::with_pages(algorithms(), models::lessons(), &PAGES));
+static EXPLORER: LazyLock<Explorer> =
+    LazyLock::new(|| Explorer::with_pages(algorithms(), models::lessons(), || &PAGES));
 
 thread_local! {
     /// The address of the running search's status.

@@ -31,7 +31,7 @@ pub struct Course {
     pub topics: fn() -> Vec<(String, Vec<(String, Option<String>)>)>,
     /// Returns the text of a file that a lesson links to.
     pub source: fn(&str) -> Option<&'static str>,
-    pub(crate) pages: Option<&'static dyn Pages>,
+    pub(crate) pages: Option<fn() -> &'static dyn Pages>,
 }
 
 impl Course {
@@ -45,7 +45,7 @@ impl Course {
     }
 
     /// Adds the course's own pages.
-    pub fn with_pages(self, pages: &'static dyn Pages) -> Self {
+    pub fn with_pages(self, pages: fn() -> &'static dyn Pages) -> Self {
         Course { pages: Some(pages), ..self }
     }
 }
@@ -63,7 +63,7 @@ pub fn get() -> Catalog {
 
 /// Returns the pages that the program adds to the Explorer.
 pub fn pages() -> Option<&'static dyn Pages> {
-    get().course?.pages
+    get().course?.pages.map(|pages| pages())
 }
 
 /// Returns the systems of the topic with this name.

@@ -18,7 +18,11 @@ impl Explorer {
     }
 
     /// Like [`Explorer::new`], with a course's own pages.
-    pub fn with_pages(algorithms: Vec<Algorithm>, lessons: &'static [Lesson], pages: &'static dyn Pages) -> Self {
+    pub fn with_pages(
+        algorithms: Vec<Algorithm>,
+        lessons: &'static [Lesson],
+        pages: fn() -> &'static dyn Pages,
+    ) -> Self {
         let course = Course::new(|algorithm| algorithm, Vec::new, |_| None).with_pages(pages);
         Self::of(algorithms, Catalog { lessons, course: Some(course), ..Catalog::default() })
     }
