@@ -14,7 +14,7 @@ pub mod hosted {
     pub static CLOCK: OnceLock<fn() -> Duration> = OnceLock::new();
 
     /// A reading of [`CLOCK`].
-    #[derive(Clone, Copy)]
+    #[derive(Clone, Copy, Debug)]
     pub struct Instant(Duration);
 
     impl Instant {
