@@ -19,6 +19,8 @@ const EVENTS: u64 = 300_000;
 const WORK: u64 = 16_000_000;
 /// The first stage runs after every edit, so it has only this fraction of these limits.
 const FIRST_STAGE_DIVISOR: u64 = 10;
+/// Leaving out steps cannot make every run short, so the grader starts with the shortest of this many.
+const FAILURES_COMPARED: usize = 16;
 /// The number of steps that are shown after the last request or fault of a run that makes no progress.
 const IDLE_STEPS_SHOWN: usize = 12;
 
@@ -139,7 +141,8 @@ impl Grader {
         let start = Run::new(scenario);
         let mut seeds = Random::new(self.seed);
         let mut work = 0;
-        while work < work_max {
+        let mut failures: Vec<(Run<'_>, Violation, u64)> = Vec::new();
+        while work < work_max && failures.len() < FAILURES_COMPARED {
             let mut run = start.clone();
             let mut random = Random::new(seeds.next_number());
             let timely_seed = seeds.next_number();
@@ -149,12 +152,18 @@ impl Grader {
             let result = disturbed.and_then(|()| timely::finish(&mut run, timely_seed, TIMEOUTS_MAX));
             grade.runs += 1;
             work += run.work;
-            if let Err(violation) = result {
-                let (run, violation) = shrink(run, violation, timely_seed);
-                return Some(self.sampled_failure(run, violation));
+            if let Err(violation) = result
+                && failures.first().is_none_or(|(_, first, _)| first.property() == violation.property())
+            {
+                failures.push((run, violation, timely_seed));
+                if !has_adversary {
+                    break;
+                }
             }
         }
-        None
+        let (run, violation, timely_seed) = failures.into_iter().min_by_key(|(run, ..)| run.steps.len())?;
+        let (run, violation) = shrink(run, violation, timely_seed);
+        Some(self.sampled_failure(run, violation))
     }
 
     fn sampled_failure(&self, mut run: Run<'_>, violation: Violation) -> Failure {
