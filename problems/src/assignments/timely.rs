@@ -22,6 +22,9 @@ pub(super) const IN_FLIGHT_MAX: usize = 1_000;
 const ROUNDS_MAX: usize = 20;
 /// The number of timeouts after all work is done. They expose retransmissions that are delivered again.
 const FINAL_TIMEOUTS: usize = 3;
+/// A timer may fire out of turn once it has run for this many timeouts of others. One that keeps being restarted, like
+/// the election timer of a follower, never does: a needless election would make up for many bugs.
+const NEGLECTED_TIMEOUTS: usize = 50;
 
 /// Ends the faults, and takes steps until all requests are served. `timeouts_max` limits the wait for each.
 pub(super) fn finish(run: &mut Run<'_>, seed: u64, timeouts_max: usize) -> Result<(), Violation> {
@@ -51,9 +54,8 @@ pub(super) fn finish(run: &mut Run<'_>, seed: u64, timeouts_max: usize) -> Resul
         timeouts += 1;
         // A timer with a short period must not use up the limit before a much longer one has fired.
         let is_out_of_turn = timeouts % 100 >= 95;
-        let timeout =
-            if is_out_of_turn { scheduler.any(&choices, Kind::Timeout) } else { scheduler.next_timeout(run, &choices) };
-        if let Some(timeout) = timeout {
+        let neglected = if is_out_of_turn { scheduler.neglected_timeout(run, &choices) } else { None };
+        if let Some(timeout) = neglected.or_else(|| scheduler.next_timeout(run, &choices)) {
             scheduler.take(run, timeout)?;
         } else if !choices.iter().any(|choice| matches!(choice.kind, Kind::Deliver | Kind::Choose)) {
             return unmet_goal.map_or(Ok(()), |goal| Err(Violation::Stuck(goal)));
@@ -64,13 +66,23 @@ pub(super) fn finish(run: &mut Run<'_>, seed: u64, timeouts_max: usize) -> Resul
 struct Scheduler {
     random: Random,
     now: Duration,
-    /// The deadline of each timer, by its process and name. A timer that was set during the faults is due at once.
-    deadlines: BTreeMap<(usize, String), Duration>,
+    /// The number of timers that have fired in turn.
+    timeouts: usize,
+    /// Each timer, by its process and name. A timer that was set during the faults is due at once.
+    timers: BTreeMap<(usize, String), Timer>,
+}
+
+#[derive(Clone, Copy, Default)]
+struct Timer {
+    deadline: Duration,
+    /// The scheduler's number of timeouts when the timer was set.
+    set_after: usize,
 }
 
 impl Scheduler {
     fn new(run: &Run<'_>, seed: u64) -> Self {
-        let mut scheduler = Scheduler { random: Random::new(seed), now: Duration::ZERO, deadlines: BTreeMap::new() };
+        let mut scheduler =
+            Scheduler { random: Random::new(seed), now: Duration::ZERO, timeouts: 0, timers: BTreeMap::new() };
         for process in 0..run.scenario.system.process_count() {
             scheduler.set_timers(process, run.cursor.timers_set(process, None));
         }
@@ -103,18 +115,29 @@ impl Scheduler {
         (!matching.is_empty()).then(|| among(&mut self.random, &matching))
     }
 
-    /// Returns the timeout with the earliest deadline, and advances the time to it.
-    fn next_timeout<'c>(&mut self, run: &Run<'_>, choices: &'c [Choice]) -> Option<&'c Choice> {
+    /// Returns the enabled timeouts in a random order, each with its timer.
+    fn shuffled_timeouts<'c>(&mut self, run: &Run<'_>, choices: &'c [Choice]) -> Vec<(Timer, &'c Choice)> {
         let mut timeouts = Vec::from_iter(choices.iter().filter(|choice| choice.kind == Kind::Timeout));
         self.random.shuffle(&mut timeouts);
-        let deadline = |choice: &Choice| match run.cursor.describe(&choice.step).step {
-            Step::Act { local: Local::Timeout(name), .. } => self.deadlines.get(&(choice.process, name)).copied(),
+        let timer = |choice: &Choice| match run.cursor.describe(&choice.step).step {
+            Step::Act { local: Local::Timeout(name), .. } => self.timers.get(&(choice.process, name)).copied(),
             _ => None,
         };
-        let timed = timeouts.into_iter().map(|choice| (deadline(choice).unwrap_or_default(), choice));
-        let (deadline, first) = timed.min_by_key(|(deadline, _)| *deadline)?;
-        self.now = self.now.max(deadline);
+        timeouts.into_iter().map(|choice| (timer(choice).unwrap_or_default(), choice)).collect()
+    }
+
+    /// Returns the timeout with the earliest deadline, and advances the time to it.
+    fn next_timeout<'c>(&mut self, run: &Run<'_>, choices: &'c [Choice]) -> Option<&'c Choice> {
+        let (timer, first) =
+            self.shuffled_timeouts(run, choices).into_iter().min_by_key(|(timer, _)| timer.deadline)?;
+        self.now = self.now.max(timer.deadline);
+        self.timeouts += 1;
         Some(first)
+    }
+
+    fn neglected_timeout<'c>(&mut self, run: &Run<'_>, choices: &'c [Choice]) -> Option<&'c Choice> {
+        let mut timeouts = self.shuffled_timeouts(run, choices).into_iter();
+        timeouts.find(|(timer, _)| self.timeouts - timer.set_after >= NEGLECTED_TIMEOUTS).map(|(_, choice)| choice)
     }
 
     fn take(&mut self, run: &mut Run<'_>, choice: &Choice) -> Result<(), Violation> {
@@ -127,7 +150,8 @@ impl Scheduler {
             let jitter = range.end.saturating_sub(range.start) / 1024 * self.random.below(1024) as u32;
             // Without a least duration, a periodic timer could keep the time from advancing.
             let duration = (range.start + jitter).max(Duration::from_micros(1));
-            self.deadlines.insert((process, name), self.now.saturating_add(duration));
+            let timer = Timer { deadline: self.now.saturating_add(duration), set_after: self.timeouts };
+            self.timers.insert((process, name), timer);
         }
     }
 }

@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU8, Ordering};
+use std::time::Duration;
 use synod::event::{Emit, Event};
 use synod::link::{Deliver, Send};
 use synod::stateright::actor::{Actor, Id, Out};
@@ -14,11 +15,19 @@ enum Links {
     SendOnce,
     RetransmitOnce,
     RetransmitForever,
+    /// Retransmits forever, after an hour, beside a timer that fires every millisecond.
+    SlowRetransmission,
+    /// Like `SlowRetransmission`, but the fast timer restarts the slow ones.
+    PostponedRetransmission,
     NoDeduplication,
     Panicking,
     Multiplying,
     NotDeterministic,
 }
+
+const FAST_TIMER: usize = usize::MAX;
+const MILLISECOND: Duration = Duration::from_millis(1);
+const HOUR: Duration = Duration::from_secs(3600);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct State {
@@ -47,6 +56,10 @@ impl Actor for Links {
                 if matches!(self, Links::RetransmitOnce | Links::RetransmitForever) {
                     out.set_timer(state.sent.len(), super::TICK..super::TICK);
                 }
+                if matches!(self, Links::SlowRetransmission | Links::PostponedRetransmission) {
+                    out.set_timer(state.sent.len(), HOUR..HOUR);
+                    out.set_timer(FAST_TIMER, MILLISECOND..MILLISECOND);
+                }
                 if *self == Links::NotDeterministic {
                     state.ticks = CALLS.fetch_add(1, Ordering::Relaxed).into();
                 }
@@ -69,10 +82,19 @@ impl Actor for Links {
 
     fn on_timeout(&self, _: Id, state: &mut Cow<State>, number: &usize, out: &mut Out<Self>) {
         state.to_mut().ticks += 1;
+        if *number == FAST_TIMER {
+            out.set_timer(FAST_TIMER, MILLISECOND..MILLISECOND);
+            if *self == Links::PostponedRetransmission {
+                (0..state.sent.len()).for_each(|number| out.set_timer(number, HOUR..HOUR));
+            }
+            return;
+        }
         let Send { to, message } = state.sent[*number];
         out.wire(to, (*number, message));
-        if *self == Links::RetransmitForever {
-            out.set_timer(*number, super::TICK..super::TICK);
+        match self {
+            Links::RetransmitForever => out.set_timer(*number, super::TICK..super::TICK),
+            Links::SlowRetransmission | Links::PostponedRetransmission => out.set_timer(*number, HOUR..HOUR),
+            _ => {}
         }
     }
 }
@@ -115,6 +137,12 @@ fn a_solution_that_stops_retransmitting_fails_when_every_copy_is_lost() {
     assert_eq!(steps(&once), ["request", "lose"]);
     let twice = grade(Links::RetransmitOnce, Stage::Loss);
     assert_eq!(steps(&twice).iter().filter(|kind| *kind == "lose").count(), 2, "{twice}");
+}
+
+#[test]
+fn a_slow_timer_fires_unless_it_keeps_being_restarted() {
+    assert_eq!(grade(Links::SlowRetransmission, Stage::Loss).violated(), None);
+    assert_eq!(grade(Links::PostponedRetransmission, Stage::Loss).violated(), Some("reliable delivery"));
 }
 
 #[test]
