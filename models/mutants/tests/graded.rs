@@ -172,7 +172,12 @@ fn raft() {
         let configure = |raft: copy::Raft<_>| raft.max_message_entries(1).check_quorum();
         assignments::raft::grader(|n| copy::broadcast::RaftBroadcast::<u8>::new(n).configured(configure))
     });
-    fails_mutants("raft", &[&single_entries, &default]);
+    // Only if the missing entries are too large to repeat does a leader send a message that stops short of a conflict.
+    let small_messages = designs!(raft [switched] Restarts, {
+        let configure = |raft: copy::Raft<_>| raft.max_message_bytes(40);
+        assignments::raft::grader(|n| copy::broadcast::RaftBroadcast::<u8>::new(n).configured(configure))
+    });
+    fails_mutants("raft", &[&single_entries, &small_messages, &default]);
 }
 
 #[test]

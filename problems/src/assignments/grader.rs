@@ -5,14 +5,18 @@ use super::run::{Run, Violation};
 use super::scenario::Scenario;
 use super::shrink::shrink;
 use super::timely::{self, IN_FLIGHT_MAX, TIMEOUTS_MAX};
-use super::{Stage, adversary, episodes};
+use super::{Stage, adversary, episodes, turns};
 use std::io::Write;
-use synod::check::{Limit, Verdict, check};
+use synod::check::{Check, Limit, Report, Verdict, check};
 use synod::random::Random;
-use synod::system::{AnyStep, NO_PANIC};
+use synod::system::{AnyStep, AnySystem, NO_PANIC, Trace};
 
 /// The number of states that a stage searches, in all its workloads.
 const STATES: u64 = 100_000;
+/// The number of states of each [narrow](super::narrow) search. They are cheap, because few handlers have new inputs.
+const NARROW_STATES: u64 = 2_000_000;
+/// Without this limit, an endless exchange of messages could give each of these states a new input.
+const NARROW_STEPS: usize = 32;
 /// The number of events that a stage simulates to check safety.
 const EVENTS: u64 = 300_000;
 /// The [work](Run::work) of a stage's sampled runs.
@@ -25,6 +29,8 @@ const FAILURES_COMPARED: usize = 16;
 const IDLE_STEPS_SHOWN: usize = 12;
 
 const DETERMINISM: &str = "determinism";
+const SHORTEST: &str = "This is a shortest run that violates it.";
+const NARROWED: &str = "This run with few timeouts violates it. A shorter one may exist.";
 const SHORTENED: &str = "This sampled run violates it. The grader has shortened the run.";
 
 /// The name of each property of an assignment, and what it requires in plain words.
@@ -80,6 +86,7 @@ impl Grader {
         let mut grade = Grade::new(self.assignment, stage);
         grade.failure = scenarios.into_iter().find_map(|scenario| {
             self.search(scenario, share(STATES), &mut grade)
+                .or_else(|| self.search_narrowly(scenario, &mut grade))
                 .or_else(|| self.sample(scenario, share(WORK), &mut grade))
                 .or_else(|| self.simulate(scenario, share(EVENTS), &mut grade))
         });
@@ -100,23 +107,51 @@ impl Grader {
     }
 
     fn search(&self, scenario: &Scenario, states: u64, grade: &mut Grade) -> Option<Failure> {
-        let report = match check(&scenario.safety).threads(1).max_states(states).try_run() {
+        let report = match self.run_search(scenario, check(&scenario.safety).max_states(states), grade) {
             Ok(report) => report,
-            Err(refused) => return Some(self.failure(scenario, DETERMINISM, Vec::new(), refused.to_string())),
+            Err(failure) => return Some(*failure),
         };
-        grade.states += report.unique;
         grade.is_exhaustive &= report.limit.is_none();
-        assert!(report.limit != Some(Limit::Memory), "cannot grade: the search ran out of memory");
-        // A vacuous property is violated without a run. The solution then does too little, which the goals show.
-        let violated = report.properties.iter().filter(|property| property.verdict == Verdict::Violated);
-        let runs = violated.filter_map(|property| Some((property.name, property.trace.as_ref()?)));
-        let (property, trace) = runs.min_by_key(|(_, trace)| trace.steps.len())?;
-        let mut failure =
-            self.failure(scenario, property, Vec::new(), "This is a shortest run that violates it.".into());
+        let (property, trace) = shortest_violation(&report)?;
+        let mut failure = self.failure(scenario, property, Vec::new(), SHORTEST.into());
         failure.steps = scenario.safety.steps(trace).unwrap_or_default();
         failure.trace = trace.clone();
         failure.is_shortest = true;
         Some(failure)
+    }
+
+    fn search_narrowly(&self, scenario: &Scenario, grade: &mut Grade) -> Option<Failure> {
+        // A complete search has already seen these runs.
+        if grade.is_exhaustive {
+            return None;
+        }
+        let states = (NARROW_STATES * self.effort_percent / 100).max(1);
+        scenario.narrow.iter().find_map(|system| {
+            let search = check(system).max_states(states).max_steps(NARROW_STEPS);
+            let report = match self.run_search(scenario, search, grade) {
+                Ok(report) => report,
+                Err(failure) => return Some(*failure),
+            };
+            let (property, trace) = shortest_violation(&report)?;
+            Some(match system.steps(trace) {
+                Some(steps) => self.failure(scenario, property, steps, NARROWED.into()),
+                None => self.failure(scenario, DETERMINISM, Vec::new(), trace.to_string()),
+            })
+        })
+    }
+
+    /// Fails if the checker refuses the solution.
+    fn run_search(
+        &self,
+        scenario: &Scenario,
+        search: Check<'_, AnySystem>,
+        grade: &mut Grade,
+    ) -> Result<Report, Box<Failure>> {
+        let report = search.threads(1).try_run();
+        let report = report.map_err(|refused| self.failure(scenario, DETERMINISM, Vec::new(), refused.to_string()))?;
+        assert!(report.limit != Some(Limit::Memory), "cannot grade: the search ran out of memory");
+        grade.states += report.unique;
+        Ok(report)
     }
 
     /// The simulation's strategies find some violations of safety that the sampled runs miss.
@@ -147,7 +182,11 @@ impl Grader {
             let mut random = Random::new(seeds.next_number());
             let timely_seed = seeds.next_number();
             let has_adversary = work > 0 && !scenario.is_always_timely;
-            let disturb = if random.below(3) == 0 { adversary::disturb } else { episodes::disturb };
+            let disturb = match random.below(if scenario.has_leaders { 5 } else { 3 }) {
+                0 => adversary::disturb,
+                1 | 2 => episodes::disturb,
+                _ => turns::disturb,
+            };
             let disturbed = if has_adversary { disturb(&mut run, &mut random) } else { Ok(()) };
             let result = disturbed.and_then(|()| timely::finish(&mut run, timely_seed, TIMEOUTS_MAX));
             grade.runs += 1;
@@ -213,4 +252,11 @@ impl Grader {
             is_shortest: false,
         }
     }
+}
+
+fn shortest_violation(report: &Report) -> Option<(&'static str, &Trace)> {
+    // A vacuous property is violated without a run. The solution then does too little, which the goals show.
+    let violated = report.properties.iter().filter(|property| property.verdict == Verdict::Violated);
+    let runs = violated.filter_map(|property| Some((property.name, property.trace.as_ref()?)));
+    runs.min_by_key(|(_, trace)| trace.steps.len())
 }

@@ -27,12 +27,14 @@ mod adversary;
 mod episodes;
 mod grade;
 mod grader;
+mod narrow;
 mod program;
 mod run;
 mod scenario;
 mod shrink;
 mod stage;
 mod timely;
+mod turns;
 
 pub mod causal_broadcast;
 pub mod or_set;

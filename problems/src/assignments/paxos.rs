@@ -1,8 +1,8 @@
 //! Paxos: consensus on a single value, while a majority is up.
 
-use super::Stage;
 use super::grader::{Grader, Meanings};
 use super::scenario::{Goal, Scenario, actors};
+use super::{Stage, narrow};
 use crate::consensus::{ConsensusActor, Decisions, Value};
 use synod::consensus::Propose;
 use synod::event::processes;
@@ -63,5 +63,13 @@ pub fn grader<A: ConsensusActor>(new: impl Fn(usize) -> A) -> Grader {
         ("three processes propose twice each", workload(3, &[&[3, 4], &[1, 6], &[5, 2]])),
         ("three of four processes propose", workload(4, &[&[2], &[], &[3], &[1]])),
     ];
-    Grader::new("paxos", MEANINGS, Scenario::all(Stage::ALL, &workloads, GOALS))
+    let mut scenarios = Scenario::all(Stage::ALL, &workloads, GOALS);
+    let [(two_propose, smallest), (all_propose, _), _] = &workloads;
+    narrow::add(&mut scenarios, two_propose, |stage| narrow::contests(stage, smallest));
+    // A vote for an earlier ballot does harm if its proposer has changed its value since.
+    let second_value = narrow::star(workload(3, &[&[3], &[1], &[5, 2]])).firings(0);
+    narrow::add(&mut scenarios, all_propose, |stage| {
+        Vec::from_iter((stage == Stage::Reordering).then(|| second_value.clone()))
+    });
+    Grader::new("paxos", MEANINGS, scenarios)
 }

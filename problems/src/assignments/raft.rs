@@ -1,9 +1,9 @@
 //! Raft's election and log, seen from outside: total order broadcast among processes that may restart.
 
-use super::Stage;
 use super::grader::{Grader, Meanings};
 use super::scenario::{Goal, Scenario, actors};
 use super::uniform_broadcast::NO_CREATION;
+use super::{Stage, narrow};
 use crate::broadcast::{BroadcastActor, Payload};
 use stateright::actor::Id;
 use std::collections::BTreeSet;
@@ -93,6 +93,13 @@ pub fn grader<A: BroadcastActor>(new: impl Fn(usize) -> A) -> Grader {
         ("three processes broadcast twice each", workload(3, &[&[1, 2], &[3, 4], &[5, 6]])),
         ("three processes broadcast four times each", workload(3, &[&[1, 2, 3, 4], &[5, 6, 7, 8], &[9, 10, 11, 12]])),
         ("three of four processes broadcast", workload(4, &[&[1], &[], &[2], &[3]])),
+        ("three of five processes broadcast", workload(5, &[&[1], &[], &[2], &[], &[3]])),
     ];
-    Grader::new("raft", MEANINGS, Scenario::all(Stage::ALL, &workloads, GOALS))
+    let mut scenarios = Scenario::all(Stage::ALL, &workloads, GOALS);
+    let (two_broadcast, smallest) = &workloads[0];
+    narrow::add(&mut scenarios, two_broadcast, |stage| narrow::contests(stage, smallest));
+    for scenario in &mut scenarios {
+        scenario.has_leaders = true;
+    }
+    Grader::new("raft", MEANINGS, scenarios)
 }

@@ -46,11 +46,15 @@ pub(super) struct Scenario {
     pub safety: AnySystem,
     /// `safety` with a limit on the messages in flight, which keeps the steps of a simulation fast.
     pub uncongested: AnySystem,
+    /// Restrictions of `safety` that can be searched more deeply.
+    pub narrow: Vec<AnySystem>,
     /// The system with its goals too. It has all runs of `safety`.
     pub system: AnySystem,
     pub invariants: Vec<Property<AnySystem>>,
     /// Whether the goals are promised only if no timer ever fires early, so that there is no adversary.
     pub is_always_timely: bool,
+    /// Whether solutions elect leaders, so that some runs should [interrupt them in turn](super::turns).
+    pub has_leaders: bool,
     pub classify: fn(AnyStep) -> Choice,
     pub in_flight: fn(&AnyState) -> usize,
     /// A hash of the requests, indications and crashes that the properties have recorded.
@@ -81,9 +85,11 @@ impl Scenario {
             about,
             safety,
             uncongested: uncongested.into(),
+            narrow: Vec::new(),
             invariants: invariants(&system),
             system,
             is_always_timely: false,
+            has_leaders: false,
             classify: classify::<A>,
             in_flight: |state| state.view(|view: View<'_, A, H>| view.messages.count()),
             history_hash: |state| state.view(|view: View<'_, A, H>| hash(view.history)),
