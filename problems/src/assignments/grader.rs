@@ -3,7 +3,7 @@
 use super::grade::{Failure, Grade};
 use super::run::{Run, Violation};
 use super::scenario::Scenario;
-use super::shrink::shrink;
+use super::shrink::{self, Sample};
 use super::timely::{self, IN_FLIGHT_MAX, TIMEOUTS_MAX};
 use super::{Stage, adversary, episodes, turns};
 use std::io::Write;
@@ -23,7 +23,7 @@ const EVENTS: u64 = 300_000;
 const WORK: u64 = 16_000_000;
 /// The first stage runs after every edit, so it has only this fraction of these limits.
 const FIRST_STAGE_DIVISOR: u64 = 10;
-/// Leaving out steps cannot make every run short, so the grader starts with the shortest of this many.
+/// Leaving out steps cannot make every run short, so the grader collects up to this many failures.
 const FAILURES_COMPARED: usize = 16;
 /// The number of steps that are shown after the last request or fault of a run that makes no progress.
 const IDLE_STEPS_SHOWN: usize = 12;
@@ -176,7 +176,7 @@ impl Grader {
         let start = Run::new(scenario);
         let mut seeds = Random::new(self.seed);
         let mut work = 0;
-        let mut failures: Vec<(Run<'_>, Violation, u64)> = Vec::new();
+        let mut failures: Vec<Sample<'_>> = Vec::new();
         while work < work_max && failures.len() < FAILURES_COMPARED {
             let mut run = start.clone();
             let mut random = Random::new(seeds.next_number());
@@ -192,16 +192,15 @@ impl Grader {
             grade.runs += 1;
             work += run.work;
             if let Err(violation) = result
-                && failures.first().is_none_or(|(_, first, _)| first.property() == violation.property())
+                && failures.first().is_none_or(|first| first.violation.property() == violation.property())
             {
-                failures.push((run, violation, timely_seed));
+                failures.push(Sample { run, violation, seed: timely_seed });
                 if !has_adversary {
                     break;
                 }
             }
         }
-        let (run, violation, timely_seed) = failures.into_iter().min_by_key(|(run, ..)| run.steps.len())?;
-        let (run, violation) = shrink(run, violation, timely_seed);
+        let (run, violation) = shrink::shortest(failures)?;
         Some(self.sampled_failure(run, violation))
     }
 

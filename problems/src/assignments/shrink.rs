@@ -9,8 +9,24 @@ const WORK_MAX: u64 = 2_000_000;
 /// An attempt waits less than a graded run, or a few attempts would use up the work.
 const ATTEMPT_TIMEOUTS: usize = 100;
 
-/// Returns a run that violates the same property, and how it does. `seed` is that of the run's timely part.
-pub(super) fn shrink<'a>(run: Run<'a>, violation: Violation, seed: u64) -> (Run<'a>, Violation) {
+/// A sampled run that has failed.
+pub(super) struct Sample<'a> {
+    pub run: Run<'a>,
+    pub violation: Violation,
+    /// The seed of the run's timely part.
+    pub seed: u64,
+}
+
+/// Shrinks as many samples as the limit on the work allows, and returns the shortest result.
+pub(super) fn shortest(mut samples: Vec<Sample<'_>>) -> Option<(Run<'_>, Violation)> {
+    samples.sort_by_key(|sample| sample.run.steps.len());
+    let mut work = 0;
+    let shrunk = samples.into_iter().map_while(|sample| (work < WORK_MAX).then(|| shrink(sample, &mut work)));
+    shrunk.min_by_key(|(run, _)| run.steps.len())
+}
+
+/// Returns a run that violates the same property, and how it does.
+fn shrink<'a>(Sample { run, violation, seed }: Sample<'a>, work: &mut u64) -> (Run<'a>, Violation) {
     let is_safety = matches!(violation, Violation::Safety(_));
     let start = Run::new(run.scenario);
     let attempt = |steps: &[AnyStep], timeouts_max| {
@@ -24,15 +40,14 @@ pub(super) fn shrink<'a>(run: Run<'a>, violation: Violation, seed: u64) -> (Run<
     // The timely part of a run follows from its faulty part, but for safety any step may be needless.
     let chosen = |run: &Run<'_>| if is_safety { run.steps.clone() } else { run.steps[..run.faulty_steps].to_vec() };
     let mut steps = chosen(&run);
-    let mut work = 0;
     let mut chunk = steps.len();
-    while chunk > 0 && work < WORK_MAX {
+    while chunk > 0 && *work < WORK_MAX {
         let before = steps.len();
         let mut end = steps.len();
-        while end > 0 && work < WORK_MAX {
+        while end > 0 && *work < WORK_MAX {
             let begin = end.saturating_sub(chunk);
             let (shorter, found) = attempt(&[&steps[..begin], &steps[end..]].concat(), ATTEMPT_TIMEOUTS);
-            work += shorter.work;
+            *work += shorter.work;
             if found.is_some() {
                 steps = chosen(&shorter);
             }
@@ -42,10 +57,9 @@ pub(super) fn shrink<'a>(run: Run<'a>, violation: Violation, seed: u64) -> (Run<
             chunk /= 2;
         }
     }
-    match attempt(&steps, TIMEOUTS_MAX) {
-        (shorter, Some(found)) => (shorter, found),
-        (_, None) => (run, violation),
-    }
+    let (shorter, found) = attempt(&steps, TIMEOUTS_MAX);
+    *work += shorter.work;
+    found.map_or((run, violation), |found| (shorter, found))
 }
 
 /// Takes those of `steps` that are enabled.
