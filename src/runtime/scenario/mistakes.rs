@@ -225,6 +225,8 @@ impl<S: Service> Target<S> {
             Mistake::NeverFound | Mistake::DamagedBackup => true,
             // A release with another version may encode the same state differently.
             Mistake::SharedSetting if cluster.service.has_next_release() => false,
+            // With the ID of the only founder, a new node is that founder on an empty volume.
+            Mistake::Id(_) if cluster.service.founders() == 1 => false,
             // An ID that no storage has used goes to the first node that claims it.
             Mistake::Id(other) => !is_alone && !cluster.service.is_orchestrated() && cluster.has_founded(*other),
             // A new node is known only by its address, and is admitted under another one as a further member.
