@@ -20,8 +20,9 @@ fn clicks_lead_to_a_counterexample() {
     let explorer = Explorer::start("explore --addr 127.0.0.1:0");
     let browser = Browser::start();
     browser.open(&format!("http://{}/", explorer.address));
-    browser.click("//details[@id='eager']/summary");
-    browser.click("//li[@id='eager/no_uniform_agreement']/a[contains(., 'uniform agreement')]");
+    browser.click("//div[@id='eager']/a");
+    browser.click("//li[@id='eager/no_uniform_agreement']//summary");
+    browser.click("//li[@id='eager/no_uniform_agreement']//li[contains(., 'uniform agreement')]/a");
 
     // At the end of the run the only process that has delivered is stopped.
     browser.expect("step", "A shortest run that violates “uniform agreement”.");
@@ -75,7 +76,7 @@ fn the_search_box_knows_the_usual_names() {
     assert_eq!(search("RPC"), json!(["rpc"]));
     assert_eq!(search("two-phase lock"), json!(["two_phase_locking"]));
     assert_eq!(search("no such thing"), json!([]));
-    assert_eq!(browser.text("//*[@id='matches']"), "0 lessons, 0 algorithms, 0 topics");
+    assert_eq!(browser.text("//*[@id='matches']"), "0 lessons, 0 puzzles, 0 playgrounds, 0 algorithms, 0 topics");
     for (query, lesson) in [
         ("CAP", "cap-consistency"),
         ("FLP", "dueling-proposers"),
