@@ -7,16 +7,17 @@ use super::shrink::{self, Sample};
 use super::timely::{self, IN_FLIGHT_MAX, TIMEOUTS_MAX};
 use super::{Stage, adversary, episodes, turns};
 use std::io::Write;
-use synod::check::{Check, Limit, Report, Verdict, check};
+use synod::check::{Limit, Report, Verdict, check};
 use synod::random::Random;
 use synod::system::{AnyStep, AnySystem, NO_PANIC, Trace};
 
 /// The number of states that a stage searches, in all its workloads.
 const STATES: u64 = 100_000;
-/// The number of states of each [narrow](super::narrow) search. They are cheap, because few handlers have new inputs.
-const NARROW_STATES: u64 = 2_000_000;
-/// Without this limit, an endless exchange of messages could give each of these states a new input.
-const NARROW_STEPS: usize = 32;
+/// The numbers of states of a [narrow](super::narrow) search, in successive attempts. States are cheap as long as
+/// they consist of the same few processes, because the checker calls a handler only once for each input.
+const NARROW_STATES: [u64; 3] = [50_000, 300_000, 2_000_000];
+/// An attempt that needs more calls of handlers is the last. That happens if a solution logs every message, say.
+const NARROW_HANDLER_CALLS: u64 = 20_000;
 /// The number of events that a stage simulates to check safety.
 const EVENTS: u64 = 300_000;
 /// The [work](Run::work) of a stage's sampled runs.
@@ -82,7 +83,7 @@ impl Grader {
         let scenarios = Vec::from_iter(self.scenarios.iter().filter(|scenario| scenario.stage == stage));
         assert!(!scenarios.is_empty(), "the assignment {} has no stage {}", self.assignment, stage.name());
         let divisor = scenarios.len() as u64 * if stage == Stage::NoFaults { FIRST_STAGE_DIVISOR } else { 1 };
-        let share = |total: u64| (total * self.effort_percent / 100 / divisor).max(1);
+        let share = |total: u64| (self.scaled(total) / divisor).max(1);
         let mut grade = Grade::new(self.assignment, stage);
         grade.failure = scenarios.into_iter().find_map(|scenario| {
             self.search(scenario, share(STATES), &mut grade)
@@ -107,7 +108,7 @@ impl Grader {
     }
 
     fn search(&self, scenario: &Scenario, states: u64, grade: &mut Grade) -> Option<Failure> {
-        let report = match self.run_search(scenario, check(&scenario.safety).max_states(states), grade) {
+        let report = match self.run_search(scenario, &scenario.safety, states, grade) {
             Ok(report) => report,
             Err(failure) => return Some(*failure),
         };
@@ -125,29 +126,44 @@ impl Grader {
         if grade.is_exhaustive {
             return None;
         }
-        let states = (NARROW_STATES * self.effort_percent / 100).max(1);
-        scenario.narrow.iter().find_map(|system| {
-            let search = check(system).max_states(states).max_steps(NARROW_STEPS);
-            let report = match self.run_search(scenario, search, grade) {
+        scenario.narrow.iter().find_map(|system| self.search_while_cheap(scenario, system, grade))
+    }
+
+    fn search_while_cheap(&self, scenario: &Scenario, system: &AnySystem, grade: &mut Grade) -> Option<Failure> {
+        let states_before = grade.states;
+        for states in NARROW_STATES {
+            // Each attempt visits the states of the last one again.
+            grade.states = states_before;
+            let report = match self.run_search(scenario, system, self.scaled(states), grade) {
                 Ok(report) => report,
                 Err(failure) => return Some(*failure),
             };
-            let (property, trace) = shortest_violation(&report)?;
-            Some(match system.steps(trace) {
-                Some(steps) => self.failure(scenario, property, steps, NARROWED.into()),
-                None => self.failure(scenario, DETERMINISM, Vec::new(), trace.to_string()),
-            })
-        })
+            if let Some((property, trace)) = shortest_violation(&report) {
+                return Some(match system.steps(trace) {
+                    Some(steps) => self.failure(scenario, property, steps, NARROWED.into()),
+                    None => self.failure(scenario, DETERMINISM, Vec::new(), trace.to_string()),
+                });
+            }
+            if report.limit.is_none() || report.handler_calls > self.scaled(NARROW_HANDLER_CALLS) {
+                break;
+            }
+        }
+        None
+    }
+
+    fn scaled(&self, limit: u64) -> u64 {
+        (limit * self.effort_percent / 100).max(1)
     }
 
     /// Fails if the checker refuses the solution.
     fn run_search(
         &self,
         scenario: &Scenario,
-        search: Check<'_, AnySystem>,
+        system: &AnySystem,
+        states: u64,
         grade: &mut Grade,
     ) -> Result<Report, Box<Failure>> {
-        let report = search.threads(1).try_run();
+        let report = check(system).threads(1).max_states(states).try_run();
         let report = report.map_err(|refused| self.failure(scenario, DETERMINISM, Vec::new(), refused.to_string()))?;
         assert!(report.limit != Some(Limit::Memory), "cannot grade: the search ran out of memory");
         grade.states += report.unique;
