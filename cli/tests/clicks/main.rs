@@ -93,7 +93,7 @@ fn the_search_box_knows_the_usual_names() {
     }
     assert_eq!(search(""), all);
     assert_eq!(search("2pc"), json!(["two_phase"]));
-    browser.click("//details[@id='two_phase']/summary");
+    browser.click("//div[@id='two_phase']/a");
     browser.click("//li[@id='two_phase/coordinator_crash_blocks_liveness']/a[@class='name']");
     browser.expect("title", "two_phase/coordinator_crash_blocks_liveness");
 }
