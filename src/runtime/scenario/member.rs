@@ -228,7 +228,12 @@ fn on_exit<S: Service>(cluster: &Arc<Cluster<S>>, id: usize, exit: Exit, mistake
             run.world.faults(machine, Faults::cut_power);
         }
         _ if mistake.as_ref().is_some_and(Mistake::may_be_refused) => {}
-        Exit::Removed if is_damaged && cluster.service.is_orchestrated() => {}
+        Exit::Removed if is_damaged && cluster.service.is_orchestrated() => {
+            // The copy is of a replica that has been replaced since. Its error asks for an empty directory.
+            if cluster.member(id, |member| member.is_old_copy) {
+                replace(cluster, id, true);
+            }
+        }
         Exit::Removed if is_wanted => run.fail(format!("a healthy node stopped: {name} reports its removal")),
         Exit::Removed => cluster.member(id, |member| member.is_retired = true),
         Exit::Diverged(_) if cluster.member(id, |member| std::mem::take(&mut member.is_diverged)) => {
