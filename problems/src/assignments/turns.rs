@@ -19,7 +19,8 @@ const WITNESS_ROUNDS: &[usize] = &[0, 0, 1, 1, 2, 3, 4, 6];
 pub(super) fn disturb(run: &mut Run<'_>, random: &mut Random) -> Result<(), Violation> {
     let mut processes = Vec::from_iter(0..run.scenario.system.process_count());
     random.shuffle(&mut processes);
-    let (rivals, witness) = (&processes[..2], processes[2]);
+    let rivals = &processes[..2];
+    let witness = processes[2];
     let election_rounds = among(random, ELECTION_ROUNDS);
     for rival in rivals.iter().copied().cycle().take(among(random, &[2, 3, 3, 4, 5])) {
         let waiting = Vec::from_iter(deliveries(run).into_iter().map(|choice| choice.step));
