@@ -7,9 +7,8 @@ use std::time::{Duration, Instant};
 use synod_service_bench::Error;
 use tokio::task::JoinSet;
 
-/// A command puts a value of this many bytes under one of [`KEYS`] keys.
+/// A command puts a value of this many bytes under a random key.
 pub const VALUE_BYTES: usize = 100;
-const KEYS: u64 = 1000;
 
 /// A key and its value.
 pub type Put = (u64, String);
@@ -21,20 +20,26 @@ pub struct Plan {
     /// A client pauses for a random time below this before each call.
     pub pause: Duration,
     pub read_percent: u8,
+    /// The number of keys.
+    pub keys: u64,
 }
 
 impl Plan {
     pub fn to_line(self) -> String {
-        format!("{} {} {} {}", self.clients, self.duration.as_millis(), self.pause.as_millis(), self.read_percent)
+        let Plan { clients, duration, pause, read_percent, keys } = self;
+        format!("{clients} {} {} {read_percent} {keys}", duration.as_millis(), pause.as_millis())
     }
 
     pub fn parse(line: &str) -> Result<Self, Error> {
-        let [clients, duration, pause, read_percent] = numbers(line)?[..] else { return Err("invalid plan".into()) };
+        let [clients, duration, pause, read_percent, keys] = numbers(line)?[..] else {
+            return Err("invalid plan".into());
+        };
         Ok(Plan {
             clients: clients.try_into()?,
             duration: Duration::from_millis(duration),
             pause: Duration::from_millis(pause),
             read_percent: read_percent.try_into()?,
+            keys,
         })
     }
 }
@@ -109,7 +114,7 @@ async fn client(service: impl Service, plan: Plan, started: Instant) -> Result<R
             tokio::time::sleep(plan.pause.mul_f64(random.f64())).await;
             began = Instant::now();
         }
-        let key = random.u64(..KEYS);
+        let key = random.u64(..plan.keys);
         let is_read = random.u8(..100) < plan.read_percent;
         if is_read {
             service.read(key).await?;

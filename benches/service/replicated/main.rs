@@ -75,6 +75,9 @@ struct Arguments {
     /// Make this share of the calls linearizable reads, and report the latency of the reads
     #[arg(long, value_name = "PERCENT", default_value_t = 0, value_parser = clap::value_parser!(u8).range(0..=100))]
     read_percent: u8,
+    /// Number of keys that the commands overwrite, which decides the size of the state
+    #[arg(long, value_name = "N", default_value_t = 1000, value_parser = clap::value_parser!(u64).range(1..))]
+    keys: u64,
     /// Delay each sync by this many milliseconds, and report latency in syncs; needs strace
     #[arg(long, value_name = "MS", value_parser = clap::value_parser!(u64).range(1..=400))]
     sync_ms: Option<u64>,
@@ -145,6 +148,7 @@ fn compare(arguments: &Arguments) -> Result<(), Error> {
             duration: Duration::from_secs(arguments.seconds),
             pause: Duration::from_millis(arguments.pause_ms),
             read_percent: arguments.read_percent,
+            keys: arguments.keys,
         };
         let mut results = vec![Vec::new(); sides.len()];
         for _ in 0..arguments.rounds.get() {
