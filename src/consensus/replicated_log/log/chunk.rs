@@ -120,6 +120,12 @@ pub(super) fn cut<T: Clone>(chain: &Chain<T>, last: u64) -> Chain<T> {
     Some(push(rest, top.base(), piece.first, piece.run[..=(last - piece.first) as usize].into()))
 }
 
+/// Returns the last index of the run that contains `index`, which must be in the chain.
+pub(super) fn end_of_run<T>(chain: &Chain<T>, index: u64) -> u64 {
+    let top = chain.as_ref().and_then(|top| top.reaching(index)).expect("the log has the entry");
+    top.piece(top.place_of(index)).last()
+}
+
 /// Returns the index of the last entry that both chains share; `None` if they share nothing.
 pub(super) fn common<T>(mut a: &Chain<T>, mut b: &Chain<T>) -> Option<u64> {
     let least = height(a).min(height(b));

@@ -24,6 +24,7 @@ use std::cmp::Ordering;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::ops::RangeInclusive;
+use std::ptr;
 use std::sync::Arc;
 
 /// A run of consecutive entries. Clones share the entries, so a leader sends a batch to all followers without copying
@@ -156,8 +157,8 @@ impl<T: Clone> Log<T> {
         }
     }
 
-    /// Discards all entries up to `last`, which a snapshot must cover. Takes time proportional to the remaining
-    /// entries.
+    /// Discards all entries up to `last`, which a snapshot must cover. The remaining entries stay shared with
+    /// clones of the log, except for the rest of the append that `last` is in.
     ///
     /// # Panics
     ///
@@ -165,9 +166,12 @@ impl<T: Clone> Log<T> {
     pub fn compact(&mut self, last: u64) {
         if last > self.base().index {
             let base = self.position_at(last).expect("cannot compact past the end of the log");
-            let rest = self.entries(last + 1..=u64::MAX).cloned().collect();
-            *self = Log::after(base);
-            self.append(rest);
+            let mut rest = Log::after(base);
+            while rest.last != self.last {
+                let first = rest.last.index + 1;
+                rest.append(self.run(first, chunk::end_of_run(&self.chain, first)));
+            }
+            *self = rest;
         }
     }
 }
@@ -179,7 +183,7 @@ impl<T: PartialEq> Log<T> {
         let base = self.base().index.max(other.base().index);
         let shared = chunk::common(&self.chain, &other.chain).map_or(base, |last| last.max(base));
         let (rest, other_rest) = (self.entries(shared + 1..=u64::MAX), other.entries(shared + 1..=u64::MAX));
-        let agreeing = rest.zip(other_rest).take_while(|(one, other)| one == other).count();
+        let agreeing = rest.zip(other_rest).take_while(|&(one, other)| ptr::eq(one, other) || one == other).count();
         shared + agreeing as u64
     }
 }

@@ -325,6 +325,18 @@ fn compacting_already_compacted_entries_is_a_no_op() {
 }
 
 #[test]
+fn a_compaction_shares_the_later_appends_and_they_are_not_compared() {
+    // A payload that is unequal to itself shows a comparison.
+    let run = |payload: f32| Run::from([Entry { term: 1, payload }, Entry { term: 1, payload }]);
+    let mut whole = Log::default();
+    [0.0, f32::NAN, f32::NAN].into_iter().for_each(|payload| whole.append(run(payload)));
+    let mut compacted = whole.clone();
+    compacted.compact(1);
+    assert!(Arc::ptr_eq(&compacted.run(3, 4), &whole.run(3, 4)));
+    assert_eq!(compacted.agrees_up_to(&whole), 6);
+}
+
+#[test]
 fn a_conflict_skips_back_to_the_first_entry_of_a_long_term() {
     assert_eq!(log(&[1, 1, 1, 1, 2, 2, 2]).conflict(position(3, 7)), Some(Conflict::Other { term: 2, first: 5 }));
 }
