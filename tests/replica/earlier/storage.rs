@@ -80,6 +80,26 @@ fn pieces_are_read() {
     continues::<Changes>("pieces", &["a", "b"]);
 }
 
+/// An operator can return to that release. The format is the number after the twelve magic bytes.
+#[test]
+fn the_format_stays_however_much_is_saved() {
+    let fixture = Fixture::new("d3515266", "storage", 0);
+    let directory = fixture.path("changes");
+    let format = || std::fs::read(directory.join("synod.store")).unwrap()[12];
+    let log_length = || std::fs::metadata(directory.join("synod.wal")).unwrap().len();
+    let before = (format(), log_length());
+    let mut disk = Disk::<Book, Changes>::open(&directory, &owner()).unwrap();
+    let mut value = disk.start().unwrap().1.unwrap();
+    for _ in 0..30 {
+        value.notes.extend([u64::MAX; 20_000]);
+        disk.save(&value).unwrap();
+        while disk.catch_up().unwrap() {}
+    }
+    drop(disk);
+    assert_eq!((format(), log_length()), before);
+    assert!(Disk::<Book, Changes>::read(&directory, &owner()).unwrap() == Some(value));
+}
+
 #[tokio::test]
 async fn deltas_of_a_large_value_are_read() {
     bounded(async {

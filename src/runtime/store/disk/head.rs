@@ -14,10 +14,12 @@
 //! distinguish corruption from a crash: an incomplete record is discarded as truncated by a crash, unless a witness
 //! shows that it was durable. A torn witness is ignored.
 //!
-//! New storage has the **first format**. The second allows values in [pieces](super::pieces), the third has a
-//! [log](super::log), and the fourth aligns the log's records to 4 KiB. Storage is upgraded to the fourth at the start
-//! of a process, and to the fifth before its first [delta](super::delta) or shortened change. Earlier versions of
-//! Synod reject formats that they do not support.
+//! The second **format** allows values in [pieces](super::pieces), the third has a [log](super::log), and the fourth
+//! aligns the log's records to 4 KiB. The fifth has [deltas](super::delta) and shortened changes. In the sixth, which
+//! new storage has, the log is a ring. Earlier versions of Synod reject formats that they do not support.
+//!
+//! Older storage is upgraded to the fourth format at the start of a process, and to the fifth before it needs that. It
+//! does not get the sixth, so that an upgrade of Synod can be rolled back.
 //!
 //! The marker of a **failed sync** is written like a witness, after the failure, and may reach the disk late or never.
 //! It is read back from the operating system's page cache, so it is present for as long as that cache may differ from
@@ -25,6 +27,7 @@
 //! those bytes unchanged.
 
 use super::{Fault, Owner};
+use crate::runtime::env::Tunable;
 #[cfg(doc)]
 use crate::runtime::store::History;
 use crate::runtime::store::Moment;
@@ -35,13 +38,22 @@ use std::io;
 pub(super) const LENGTH: u64 = 4096;
 
 /// The number of the latest format that this version knows.
-pub(super) const FORMAT: u32 = 5;
+pub(super) const FORMAT: u32 = WITH_RING;
+
+/// The number of the first format whose log is a ring.
+pub(super) const WITH_RING: u32 = 6;
+
+/// The number of the first format with deltas and shortened changes.
+pub(super) const WITH_DELTAS: u32 = 5;
 
 /// The number of the format of a store without deltas.
 pub(super) const WITHOUT_DELTAS: u32 = 4;
 
-/// The number of the format of a new store.
-const FIRST: u32 = 1;
+/// The number of the first format.
+pub(super) const FIRST: u32 = 1;
+
+/// The format of a new store. A simulation also runs with the linear log of older storage.
+const NEW: Tunable<u32> = Tunable::new("store format", FORMAT, WITHOUT_DELTAS..=FORMAT);
 
 /// The longest name of a cluster or of an algorithm, in bytes.
 pub(super) const LONGEST_NAME: usize = 255;
@@ -90,6 +102,7 @@ pub(super) fn encode(owner: &Owner) -> Result<Vec<u8>, Fault> {
     postcard::to_slice(owner, &mut page[OWNER_AT..OWNER_CHECKSUM_AT])
         .map_err(|error| Fault::Unwritable { what: error.to_string() })?;
     seal(&mut page, OWNER_CHECKSUM_AT);
+    page[..OWNER_AT].copy_from_slice(&mark(NEW.get()));
     Ok(page)
 }
 
@@ -214,7 +227,7 @@ mod tests {
         let page = encode(&owner()).expect("the longest name fits");
         assert_eq!(
             decode(&page).expect("a head"),
-            Head { format: FIRST, owner: owner(), witnessed: 0, unsynced: None, beginnings: Vec::new() }
+            Head { format: FORMAT, owner: owner(), witnessed: 0, unsynced: None, beginnings: Vec::new() }
         );
         let longer = "x".repeat(LONGEST_NAME + 1);
         for owner in [Owner { cluster: longer.clone(), ..owner() }, Owner { algorithm: longer, ..owner() }] {
@@ -226,7 +239,7 @@ mod tests {
     #[test]
     fn the_magic_bytes_and_format_version_are_at_fixed_offsets() {
         let page = encode(&owner()).expect("the longest name fits");
-        assert_eq!(page[..16], *b"synod store\n\x01\x00\x00\x00");
+        assert_eq!(page[..16], *b"synod store\n\x06\x00\x00\x00");
         assert_eq!(page[16..20], crc32fast::hash(&page[..16]).to_le_bytes());
     }
 
@@ -234,24 +247,24 @@ mod tests {
     fn a_later_format_is_distinguished_from_corruption() {
         let page = encode(&owner()).expect("the longest name fits");
         let newer = with(&page, |page| {
-            page[FORMAT_AT] = 6;
+            page[FORMAT_AT] = 7;
             seal(page, FORMAT_CHECKSUM_AT);
             page[OWNER_AT..].fill(7); // Whatever a later version puts there.
         });
-        assert!(matches!(newer, Err(Fault::Newer { found: 6, known: FORMAT })), "{newer:?}");
+        assert!(matches!(newer, Err(Fault::Newer { found: 7, known: FORMAT })), "{newer:?}");
         assert!(matches!(with(&page, |page| page[FORMAT_AT] = 5), Err(Fault::Torn { .. })));
     }
 
     #[test]
-    fn a_header_can_be_upgraded_to_the_latest_format() {
+    fn the_format_can_change_without_the_owners_checksum() {
         let medium = InMemoryBackend::new();
         medium.set_len(LENGTH).expect("there is memory");
         let mut page = encode(&owner()).expect("the longest name fits");
         medium.write(0, &page).expect("there is memory");
-        note_format(&medium, FORMAT).expect("there is memory");
+        note_format(&medium, FIRST).expect("there is memory");
         medium.read(0, &mut page).expect("it was written");
         let head = decode(&page).expect("a head");
-        assert_eq!((head.format, head.owner), (FORMAT, owner()));
+        assert_eq!((head.format, head.owner), (FIRST, owner()));
     }
 
     #[test]
@@ -281,7 +294,8 @@ mod tests {
             testify(&medium, 7).expect("there is memory");
             let mut page = vec![0; LENGTH as usize];
             medium.read(0, &mut page).expect("it was written");
-            let expected = Head { format: FIRST, owner: owner(), witnessed: 7, unsynced: boot, beginnings: Vec::new() };
+            let expected =
+                Head { format: FORMAT, owner: owner(), witnessed: 7, unsynced: boot, beginnings: Vec::new() };
             assert_eq!(decode(&page).expect("a head"), expected);
         }
     }
@@ -314,7 +328,7 @@ mod tests {
             match with(&page, |page| page[at] ^= by) {
                 Ok(head) => prop_assert_eq!(
                     head,
-                    Head { format: FIRST, owner: owner(), witnessed: 0, unsynced: None, beginnings: Vec::new() }
+                    Head { format: FORMAT, owner: owner(), witnessed: 0, unsynced: None, beginnings: Vec::new() }
                 ),
                 Err(Fault::Torn { .. }) => prop_assert!(at < OWNER_CHECKSUM_AT + 4),
                 Err(other) => prop_assert!(false, "{}", other),

@@ -28,6 +28,8 @@ pub(super) enum Event {
     /// The first save after the disk was full.
     Reopening,
     Checkpoint,
+    /// An extension of the log.
+    Growth,
     /// The writing of some announced pieces.
     AnnouncedPieces,
     /// The removal of replaced entries.
@@ -40,12 +42,13 @@ pub(super) type Events = BTreeMap<Event, usize>;
 impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// Checks a completed save. `settled` is that of the extent before it.
     pub(super) fn check_save(&mut self, value: &S, settled: u64, is_reopened: bool) {
-        let event = match self.logged().len() {
+        let slot = self.log.as_ref().and_then(|log| log.waiting().back()).filter(|it| it.number == self.extent.last);
+        let event = match slot {
             _ if is_reopened => Event::Reopening,
             _ if self.extent.settled != settled => Event::NewPieces,
-            0 => Event::DirectWrite,
-            1 => Event::Wrap,
-            _ => Event::Append,
+            None => Event::DirectWrite,
+            Some(slot) if slot.start == 0 => Event::Wrap,
+            Some(_) => Event::Append,
         };
         self.check_invariants(event, Some(value));
     }

@@ -11,7 +11,8 @@
 //! A value in [pieces](super::pieces) supersedes all entries up to a sequence number. A second table holds that number
 //! and the locations of the pieces. Superseded entries are no longer read, and are removed incrementally.
 //!
-//! The latest entries may be in the [log](super::log), which a third table identifies, until a commit checkpoints them.
+//! A short entry is in the [log](super::log) instead, unless a commit has checkpointed it. A third table identifies the
+//! log.
 
 use super::Fault;
 use super::database::guarded;
@@ -22,7 +23,7 @@ use super::pieces::Place;
 use super::record::Record;
 use super::record::{Kind, Sealed};
 use crate::runtime::env::Tunable;
-use redb::{Database, Table, TableDefinition, WriteTransaction};
+use redb::{Database, ReadableTable, Table, TableDefinition, WriteTransaction};
 
 pub(super) const TABLE: TableDefinition<'_, u64, &[u8]> = TableDefinition::new("journal");
 
@@ -74,7 +75,7 @@ fn insert(transaction: &WriteTransaction, logged: &[Sealed], settled: u64) -> Re
     Ok(())
 }
 
-/// Writes the entries of the log and the next one, durably, with one `fsync`.
+/// Checkpoints records of the log and writes the next entry, durably, with one `fsync`.
 pub(super) fn write(database: &Database, extent: Extent, logged: &[Sealed], entry: &Entry) -> Result<Extent, Fault> {
     let mut extent = extent;
     guarded(|| {
@@ -92,8 +93,8 @@ pub(super) fn write(database: &Database, extent: Extent, logged: &[Sealed], entr
     Ok(extent)
 }
 
-/// Replaces the entries up to the number `settled` by a value in these places, and writes the later entries of the log
-/// and the next one, if there is one, durably. `after` is the weight of the entries after `settled`. One `fsync`.
+/// Replaces the entries up to the number `settled` by a value in these places, checkpoints records of the log, and
+/// writes the next entry, if there is one, durably. `after` is the weight of the entries after `settled`. One `fsync`.
 pub(super) fn write_in_pieces(
     database: &Database,
     extent: Extent,
@@ -113,6 +114,8 @@ pub(super) fn write_in_pieces(
             table.insert(settled, record.bytes.as_slice())?;
         }
         insert(&transaction, logged, settled)?;
+        // The table may begin before a whole value that only the log has had.
+        extent.first = first_superseded(&transaction.open_table(TABLE)?, settled)?.unwrap_or(settled + 1);
         if let Some(entry) = entry {
             add(&transaction, &mut extent, entry)?;
         }
@@ -145,7 +148,12 @@ fn remove(table: &mut Table<'_, u64, &[u8]>, extent: &mut Extent, bytes: usize) 
     let mut removed = 0;
     while extent.has_settled() && removed < bytes {
         removed += ENTRY + table.remove(extent.first)?.map_or(0, |record| record.value().len());
-        extent.first += 1;
+        extent.first = first_superseded(table, extent.settled)?.unwrap_or(extent.settled + 1);
     }
     Ok(())
+}
+
+/// Returns the first number in the table, if it is at most `settled`.
+fn first_superseded(table: &Table<'_, u64, &[u8]>, settled: u64) -> Result<Option<u64>, redb::Error> {
+    Ok(table.first()?.map(|(number, _)| number.value()).filter(|number| *number <= settled))
 }

@@ -1,8 +1,14 @@
-//! The write-ahead log: a fixed-size file next to the database, to which each save appends its entry.
+//! The write-ahead log: a file next to the database, to which each save appends its entry.
 //!
 //! A database commit writes about six scattered blocks, which takes a disk about three times as long as one block. A
-//! save therefore writes its entry here, and the entries of many saves are checkpointed into the journal in one commit.
-//! The log is then reused from its start.
+//! save therefore writes its entry here.
+//!
+//! The log is a **ring**. An entry stays in it until a later value supersedes it, and so most entries are written once.
+//! Only when the ring is nearly full are its oldest entries *checkpointed*: copied to the journal, many in one commit.
+//! Once a ring has been full of long entries, it grows from 4 MiB to 64 MiB.
+//!
+//! Storage that was created in format 5 or earlier has a **linear** log, which the release that created it can still
+//! read. That log is checkpointed completely, and is then reused from its start.
 //!
 //! | bytes | contents |
 //! | --- | --- |
@@ -14,22 +20,30 @@
 //! Each record starts on a 4 KiB boundary. A power loss may destroy a whole sector that is being written, so no sector
 //! holds both a durable record and a new one. Format 3 aligned records to 512 bytes, and such a log is still read.
 //!
-//! The journal holds the log's [name](Name): its length, and a **key** that is drawn at random at each start of the
-//! process. Records left by another incarnation or other storage are ignored. So are checkpointed records, which are
-//! recognized by their sequence numbers. An incomplete last record was truncated by a crash. If another record follows
-//! it, it was durable, and the storage is corrupt.
+//! The journal holds the log's [name](Name): its length at the last start of the process, and a **key** that was drawn
+//! at random then. Records left by another incarnation or other storage are ignored. So are checkpointed and superseded
+//! records, which are recognized by their sequence numbers. An incomplete last record was truncated by a crash. If
+//! another record follows it, it was durable, and the [reader](super::reader) finds a gap.
 
-use super::Fault;
 use super::entry::Entry;
 use super::medium::{self, LOG_FILE, Medium};
 use super::record::{Kind, Record, Sealed};
+use super::{Fault, head, read_head};
 use crate::runtime::env::{Tunable, invariant};
+use std::collections::VecDeque;
 use std::io;
 
-/// The length of a new log in sectors: 4 MiB. One that is there keeps its length.
+/// The length of a new log in sectors: 4 MiB.
 const SECTORS: Tunable<u64> = Tunable::new("store log sectors", 1024, 2..=256);
 
-/// A checkpoint takes the log's length divided by this.
+/// A ring grows to this multiple of a new log. That holds what a replica logs between two compactions by default.
+const GROWTH: Tunable<u64> = Tunable::new("store log growth", 16, 1..=16);
+
+/// A ring grows only if its records, padded to whole sectors, take at most this multiple of their length. Otherwise a
+/// checkpoint is cheap, and packs them.
+const PADDING: Tunable<u64> = Tunable::new("store log padding", 4, 2..=256);
+
+/// A checkpoint takes the length of a new log divided by this.
 const CHECKPOINT_DIVISOR: Tunable<u64> = Tunable::new("store checkpoint divisor", 16, 1..=256);
 
 /// The number of bytes that an interrupted write may destroy together.
@@ -44,24 +58,44 @@ const BEFORE: usize = 20;
 /// The key of a log, and its length in bytes.
 pub(super) type Name = (u64, u64);
 
-/// The log, and the records in it that the journal does not have yet.
+/// The place of a record in the log.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Slot {
+    pub number: u64,
+    pub kind: Kind,
+    pub start: u64,
+    /// The length of the record, with the bytes before it.
+    length: u64,
+}
+
+impl Slot {
+    /// Returns the start of the sector after the record.
+    fn end(&self) -> u64 {
+        (self.start + self.length).next_multiple_of(SECTOR)
+    }
+}
+
+/// The log, and the records in it that are still needed.
 pub(super) struct Log {
     medium: Medium,
     /// The store's own medium.
     store: Medium,
-    name: Name,
-    /// The place of the next record.
-    end: u64,
-    waiting: Vec<Sealed>,
+    key: u64,
+    length: u64,
+    is_ring: bool,
+    /// Whether the file has grown since the last append.
+    has_grown: bool,
+    /// The records that are neither checkpointed nor superseded, from the oldest to the newest.
+    waiting: VecDeque<Slot>,
 }
 
 impl Log {
     /// Begins a log with this key. Unless the journal names a log already, the file beside the store is created, or
-    /// its interrupted creation is completed.
+    /// its interrupted creation is completed. A file that is there keeps its length.
     pub fn begin(store: &Medium, key: u64, is_named: bool) -> Result<Self, Fault> {
         let medium = store.beside(LOG_FILE, true)?;
         if medium.len()? == 0 {
-            medium.set_len(SECTORS.get() * SECTOR)?;
+            medium.set_len(new_length())?;
         }
         if !is_named {
             // Preallocate by writing, so that no later sync has to wait for block allocation.
@@ -70,59 +104,73 @@ impl Log {
         // Also if it is named: earlier versions named a log whose creation was interrupted before its sync.
         medium::sync(&medium, store)?;
         let name = (key, medium.len()?);
-        Ok(Log { medium, store: store.clone(), name, end: 0, waiting: Vec::new() })
+        Log::empty(medium, store, name)
     }
 
-    /// Returns the name of the log.
-    pub fn name(&self) -> Name {
-        self.name
+    fn empty(medium: Medium, store: &Medium, (key, length): Name) -> Result<Self, Fault> {
+        let is_ring = read_head(&**store)?.format >= head::WITH_RING;
+        Ok(Log { medium, store: store.clone(), key, length, is_ring, has_grown: false, waiting: VecDeque::new() })
     }
 
-    /// Reads the log with this name beside a store whose journal has the records up to `last`.
-    pub fn read(store: &Medium, name: Name, last: u64) -> Result<Self, Fault> {
-        let (key, length) = name;
+    /// Finds all intact records of the log with this name. The caller must forget those that are not needed.
+    pub fn read(store: &Medium, name: Name) -> Result<Self, Fault> {
         let medium = store.beside(LOG_FILE, false).map_err(|error| match error.kind() {
             io::ErrorKind::NotFound => Fault::torn(format!("{LOG_FILE} is missing")),
             _ => error.into(),
         })?;
-        if medium.len()? < length {
+        let mut log = Log::empty(medium, store, name)?;
+        let length = log.medium.len()?;
+        if length < log.length {
             return Err(Fault::torn(format!("{LOG_FILE} is truncated")));
         }
-        let mut bytes = vec![0; length as usize];
-        medium.read(0, &mut bytes)?;
-        let mut log = Log { medium, store: store.clone(), name, end: 0, waiting: Vec::new() };
-        let (mut before, mut end) = (None, 0_u64);
-        let at = |start: u64| Some((start, parse(bytes.get(start as usize..)?, key)?));
-        while let Some((start, record)) = at(end).or_else(|| at(end.next_multiple_of(SECTOR))) {
-            if before.is_some_and(|before: u64| record.number != before + 1) {
-                break;
-            }
-            before = Some(record.number);
-            end = start + padded(&record, OLD_SECTOR);
-            log.waiting.push(record);
+        if log.is_ring {
+            // It may have grown since it was named.
+            log.length = log.length.max(length.min(grown_length()));
         }
-        log.end = end.next_multiple_of(SECTOR);
-        log.waiting.retain(|record| record.number > last);
-        let last = last.max(before.unwrap_or(0));
-        let after = (end..length).step_by(OLD_SECTOR as usize).filter_map(at);
-        match after.map(|(_, record)| record.number).find(|number| *number > last) {
-            Some(number) => Err(Fault::torn(format!("a record before record {number} in {LOG_FILE} is corrupt"))),
-            None => {
-                log.begin_anew_if_empty();
-                Ok(log)
-            }
-        }
+        let mut bytes = vec![0; log.length as usize];
+        log.medium.read(0, &mut bytes)?;
+        let starts = (0..log.length).step_by(OLD_SECTOR as usize);
+        let mut slots = Vec::from_iter(starts.filter_map(|start| parse(&bytes[start as usize..], start, log.key)));
+        slots.sort_by_key(|slot| slot.number);
+        log.waiting = slots.into();
+        Ok(log)
     }
 
-    /// Forgets the records that a later whole value replaces.
-    pub fn forget_replaced(&mut self) {
-        let whole = self.waiting.iter().rposition(|record| record.kind == Kind::Whole);
-        self.waiting.drain(..whole.unwrap_or(0));
+    /// Makes a log that was read durable: a process that has crashed may have left its last record in the page cache.
+    pub fn sync(&self) -> Result<(), Fault> {
+        Ok(medium::sync(&self.medium, &self.store)?)
     }
 
-    /// Returns the records that the journal does not have yet, in order.
-    pub fn waiting(&self) -> &[Sealed] {
+    pub fn name(&self) -> Name {
+        (self.key, self.length)
+    }
+
+    /// Returns whether records may stay in the log while the journal gets later ones.
+    pub fn is_ring(&self) -> bool {
+        self.is_ring
+    }
+
+    /// Returns the records that only the log has, in order.
+    pub fn waiting(&self) -> &VecDeque<Slot> {
         &self.waiting
+    }
+
+    /// Reads a record, and verifies it.
+    pub fn load(&self, slot: &Slot) -> Result<Sealed, Fault> {
+        let mut bytes = vec![0; slot.length as usize];
+        self.medium.read(slot.start, &mut bytes)?;
+        if parse(&bytes, slot.start, self.key).is_none_or(|found| found.number != slot.number) {
+            return Err(Fault::torn(format!("record {} in {LOG_FILE} is corrupt", slot.number)));
+        }
+        bytes.drain(..BEFORE);
+        Ok(Sealed { number: slot.number, kind: slot.kind, bytes })
+    }
+
+    /// Forgets the records up to this number, which are checkpointed or superseded. That must be durable, because their
+    /// space is reused.
+    pub fn release(&mut self, last: u64) {
+        let count = self.waiting.partition_point(|slot| slot.number <= last);
+        self.waiting.drain(..count);
     }
 
     /// Appends an entry, durably, with one `fsync`, if it has a single record and there is room. Returns whether it was
@@ -130,79 +178,141 @@ impl Log {
     pub fn append(&mut self, entry: &Entry) -> Result<bool, Fault> {
         let record = if entry.is_short() { entry.records().next() } else { None };
         let Some(record) = record else { return Ok(false) };
-        if self.end + padded(&record, SECTOR) > self.name.1 {
-            return Ok(false);
-        }
-        let mut bytes = Vec::with_capacity(BEFORE + record.bytes.len());
-        bytes.extend(self.name.0.to_le_bytes());
+        let length = (BEFORE + record.bytes.len()) as u64;
+        let Some(start) = self.room_for(length.next_multiple_of(SECTOR)) else { return Ok(false) };
+        let mut bytes = Vec::with_capacity(length as usize);
+        bytes.extend(self.key.to_le_bytes());
         bytes.extend(record.number.to_le_bytes());
         bytes.extend((record.bytes.len() as u32).to_le_bytes());
         bytes.extend(&record.bytes);
-        invariant!(
-            self.waiting.last().is_none_or(|last| last.number + 1 == record.number),
-            "record {} does not follow the last one in the log",
-            record.number
-        );
-        self.medium.write(self.end, &bytes)?;
-        medium::sync(&self.medium, &self.store)?;
-        self.end += padded(&record, SECTOR);
+        self.medium.write(start, &bytes)?;
+        self.sync()?;
+        self.has_grown = false;
         if record.kind == Kind::Whole {
             // A whole value supersedes the earlier entries.
             self.waiting.clear();
         }
-        self.waiting.push(record);
+        self.waiting.push_back(Slot { number: record.number, kind: record.kind, start, length });
         Ok(true)
     }
 
-    /// Returns whether a checkpoint is due. Once started, it continues until the journal has all records.
+    /// Returns the start of this many free bytes, which follow the newest record.
+    fn room_for(&self, bytes: u64) -> Option<u64> {
+        let (oldest, end) = self.span();
+        if self.is_wrapped() {
+            (end + bytes <= oldest).then_some(end)
+        } else if end + bytes <= self.length {
+            Some(end)
+        } else {
+            (self.is_ring && bytes <= oldest).then_some(0)
+        }
+    }
+
+    /// Returns the start of the oldest record, and the end of the newest. An empty log begins again at 0.
+    fn span(&self) -> (u64, u64) {
+        (self.waiting.front().map_or(0, |slot| slot.start), self.waiting.back().map_or(0, Slot::end))
+    }
+
+    /// Returns whether the newest record lies before the oldest in the file.
+    fn is_wrapped(&self) -> bool {
+        let (oldest, end) = self.span();
+        !self.waiting.is_empty() && end <= oldest
+    }
+
+    /// Returns the bytes that later records can take.
+    fn free(&self) -> u64 {
+        let (oldest, end) = self.span();
+        if self.is_wrapped() {
+            oldest - end
+        } else if self.is_ring {
+            self.length.saturating_sub(end) + oldest
+        } else {
+            self.length.saturating_sub(end)
+        }
+    }
+
+    /// Returns the length from which the amounts of deferred work follow. They do not grow with the ring.
+    fn unit(&self) -> u64 {
+        self.length.min(new_length())
+    }
+
+    /// Returns whether a checkpoint is due. For a linear log, that holds until it is empty.
     pub fn is_long(&self) -> bool {
-        self.end > self.name.1 / 4 * 3
+        self.free() < self.unit() / 4
     }
 
-    /// Returns the next records to checkpoint. They are few, because the next save waits for the checkpoint.
-    pub fn first(&self) -> &[Sealed] {
-        let limit = self.name.1 / CHECKPOINT_DIVISOR.get();
+    /// Returns whether this is a ring that is full of long records, or that has not finished growing.
+    fn must_grow(&self) -> bool {
+        let is_dense = || {
+            let bytes: u64 = self.waiting.iter().map(|slot| slot.length).sum();
+            bytes * PADDING.get() >= self.length - self.free()
+        };
+        self.is_ring && self.length < grown_length() && (self.length > new_length() || self.is_long() && is_dense())
+    }
+
+    /// Extends the file if that is due, and returns whether it did.
+    ///
+    /// The `fsync` of the next append covers the extension, so that no save waits for two. The file therefore grows by
+    /// little, and only once between two appends.
+    pub fn grow(&mut self) -> Result<bool, Fault> {
+        if self.has_grown || !self.must_grow() {
+            return Ok(false);
+        }
+        let length = (self.length + self.unit() / 4).next_multiple_of(SECTOR).min(grown_length());
+        self.medium.set_len(length)?;
+        // Preallocate by writing, as for a new log.
+        if let Err(error) = self.medium.write(self.length, &vec![0; (length - self.length) as usize]) {
+            // Otherwise a later save would need space that the disk may lack.
+            self.medium.set_len(self.length)?;
+            return Err(error.into());
+        }
+        self.length = length;
+        self.has_grown = true;
+        Ok(true)
+    }
+
+    /// Returns the number of records that the next checkpoint takes. They are few, because the next save waits for it.
+    pub fn checkpoint_size(&self) -> usize {
+        let limit = self.unit() / CHECKPOINT_DIVISOR.get();
         let mut before = 0;
-        let count = self.waiting.iter().take_while(|record| {
-            let is_first = before < limit;
-            before += padded(record, OLD_SECTOR);
-            is_first
+        let taken = self.waiting.iter().take_while(|slot| {
+            let is_taken = before < limit;
+            before += slot.length.next_multiple_of(OLD_SECTOR);
+            is_taken
         });
-        &self.waiting[..count.count()]
-    }
-
-    /// Notes that the first `count` records are checkpointed. If none remain, the log restarts at its beginning.
-    pub fn taken(&mut self, count: usize) {
-        self.waiting.drain(..count);
-        self.begin_anew_if_empty();
+        taken.count()
     }
 
     /// Checks the log of a store whose last record has this number.
     pub fn check_invariants(&self, last: u64) {
-        let Log { end, waiting, name: (_, length), .. } = self;
-        let count = waiting.len() as u64;
-        invariant!(end.is_multiple_of(SECTOR) && end <= length, "the next record is at byte {end} of {length}");
-        invariant!((*end == 0) == (count == 0), "the log has {count} records before byte {end}");
-        invariant!(
-            waiting.first().is_none_or(|first| first.number + count == last + 1),
-            "the {count} records of the log do not end with record {last}"
-        );
-    }
-
-    fn begin_anew_if_empty(&mut self) {
-        if self.waiting.is_empty() {
-            self.end = 0;
+        let Log { waiting, length, .. } = self;
+        let pairs = || waiting.iter().zip(waiting.iter().skip(1));
+        invariant!(waiting.iter().all(|slot| slot.end() <= *length), "a record ends after byte {length}");
+        invariant!(pairs().all(|(one, next)| one.number < next.number), "the records of the log are out of order");
+        let wraps = pairs().filter(|(one, next)| next.start < one.start + one.length).count();
+        invariant!(wraps == usize::from(self.is_wrapped()), "records of the log overlap");
+        if let (false, Some(first)) = (self.is_ring, waiting.front()) {
+            let count = waiting.len() as u64;
+            invariant!(
+                wraps == 0 && first.number + count == last + 1,
+                "the {count} records of a linear log do not lead to record {last}"
+            );
         }
     }
 }
 
-/// Returns the number of bytes that a record takes in whole sectors of this size.
-fn padded(record: &Sealed, sector: u64) -> u64 {
-    ((BEFORE + record.bytes.len()) as u64).next_multiple_of(sector)
+/// Returns the length of a new log in bytes.
+fn new_length() -> u64 {
+    SECTORS.get() * SECTOR
 }
 
-/// Returns the record with which these bytes begin, if it is one of the log with this key.
-fn parse(bytes: &[u8], key: u64) -> Option<Sealed> {
+/// Returns the length to which a ring grows, in bytes.
+fn grown_length() -> u64 {
+    GROWTH.get() * new_length()
+}
+
+/// Returns the record with which these bytes begin, if it is one of the log with this key. They lie at `start`.
+fn parse(bytes: &[u8], start: u64, key: u64) -> Option<Slot> {
     let (named, bytes) = bytes.split_first_chunk()?;
     let (number, bytes) = bytes.split_first_chunk()?;
     let (length, bytes) = bytes.split_first_chunk()?;
@@ -212,5 +322,5 @@ fn parse(bytes: &[u8], key: u64) -> Option<Sealed> {
     let number = u64::from_le_bytes(*number);
     let bytes = bytes.get(..u32::from_le_bytes(*length) as usize)?;
     let kind = Record::read(number, bytes)?.kind;
-    Some(Sealed { number, kind, bytes: bytes.to_vec() })
+    Some(Slot { number, kind, start, length: (BEFORE + bytes.len()) as u64 })
 }

@@ -45,11 +45,14 @@
 //! (in `/proc`). On other systems, the next process to open the storage first rewrites and syncs all of it: either
 //! everything reaches the disk, or the disk fails again and the storage stays closed.
 //!
-//! **Cost.** A save appends its entry to the log and waits for one `fsync`. Many entries at once are checkpointed into
-//! the database, usually [between saves](Store::catch_up), with redb's one-phase commit. (Its two-phase commit needs
-//! two `fsync`s, and only protects against an attacker who chooses the values, crashes the machine and controls the
-//! order of its writes.) An entry that is too large for the log goes directly to the database. Each doubling of the
+//! **Cost.** A save appends its entry to the log and waits for one `fsync`. An entry above 256 KiB goes to the database
+//! instead, with redb's one-phase commit. (Its two-phase commit needs two `fsync`s, and only protects against an
+//! attacker who chooses the values, crashes the machine and controls the order of its writes.) Each doubling of the
 //! database's file takes one more `fsync`, and opening and closing take a few.
+//!
+//! An entry stays in the log until a later value supersedes it. When the log is full, its oldest entries are copied to
+//! the database [between saves](Store::catch_up). A start copies all of them, and needs that much free space. The log
+//! has 4 MiB until it fills up with entries that average at least 1 KiB. Then it grows to 64 MiB.
 
 mod body;
 mod creation;
@@ -259,6 +262,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             Some(_) => {}
         }
         let Read { extent, value: found, places, log, encoding } = rehearse::<S, F>(&medium, head.witnessed)?;
+        log.iter().try_for_each(Log::sync)?;
         Ok(Disk {
             directory: directory.into(),
             owner: head.owner,
@@ -440,7 +444,7 @@ fn own_head(medium: &Medium, owner: &Owner) -> Result<head::Head, Fault> {
 /// Reads the journal, the pieces that it names, and the log.
 fn read<S: Serialize + DeserializeOwned, F: Form<S>>(database: &Database, medium: &Medium) -> Result<Read<S>, Fault> {
     let in_pieces = |places: &[Place]| writing::read::<S, F>(medium, places);
-    reader::read::<S, F>(database, in_pieces, |name, last| Log::read(medium, name, last))
+    reader::read::<S, F>(database, in_pieces, |name| Log::read(medium, name))
 }
 
 /// Opens, checks and reads a store without changing it.

@@ -1,20 +1,23 @@
-//! Reads the journal, and the latest entries from the write-ahead log.
+//! Reads the entries of the journal and of the write-ahead log, in the order of their sequence numbers.
 
 use super::database::guarded;
 use super::entry::{CBOR, Extent, decode};
 use super::form::sealed::Form;
 use super::journal::{IN_PIECES, LOG, TABLE};
 use super::log::{Log, Name};
+use super::medium::LOG_FILE;
 use super::pieces::Place;
 use super::record::{Kind, Record};
-use super::{Fault, delta};
+use super::{FILE, Fault, delta};
 use crate::runtime::{Encoding, codec};
-use redb::{Database, ReadableDatabase, ReadableTable, TableError};
+use redb::{Database, ReadOnlyTable, ReadableDatabase, ReadableTable, TableError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 /// The limit on entry and incarnation numbers. Normal use cannot reach it, so incrementing never overflows.
 const MOST: u64 = u64::MAX / 2;
+
+type Table = ReadOnlyTable<u64, &'static [u8]>;
 
 /// The content of a journal.
 pub(super) struct Read<S> {
@@ -23,17 +26,17 @@ pub(super) struct Read<S> {
     pub value: Option<S>,
     /// The places of the value in pieces; empty if there is none.
     pub places: Vec<Place>,
-    /// The log with the last entries, if the journal names one.
+    /// The log, if the journal names one.
     pub log: Option<Log>,
     pub encoding: Encoding,
 }
 
 /// Reads the journal up to its last entry. `in_pieces` reads the value in pieces, if there is one, and `in_log` the log
-/// with this name, after the record with this number.
+/// with this name.
 pub(super) fn read<S: Serialize + DeserializeOwned, F: Form<S>>(
     database: &Database,
     in_pieces: impl FnOnce(&[Place]) -> Result<(S, Encoding), Fault>,
-    in_log: impl FnOnce(Name, u64) -> Result<Log, Fault>,
+    in_log: impl FnOnce(Name) -> Result<Log, Fault>,
 ) -> Result<Read<S>, Fault> {
     let (extent, encoded, deltas) = Default::default();
     let mut reader =
@@ -51,35 +54,36 @@ pub(super) fn read<S: Serialize + DeserializeOwned, F: Form<S>>(
         reader.last = number;
     }
     let settled = reader.last;
-    let (mut first, mut fault) = (None, None);
-    guarded(|| {
-        let table = database.begin_read()?.open_table(TABLE)?;
-        first = table.first()?.map(|(number, _)| number.value());
-        for record in table.range(settled + 1..)? {
-            let (number, bytes) = record?;
-            if let Err(found) = reader.record::<F>(number.value(), bytes.value()) {
-                fault = Some(found);
-                break;
-            }
-        }
-        Ok(())
-    })?;
-    if let Some(first) = first.filter(|first| *first <= settled) {
-        reader.extent.first = first;
+    let table = guarded(|| Ok(database.begin_read()?.open_table(TABLE)?))?;
+    let first_stored = guarded(|| Ok(table.first()?.map(|(number, _)| number.value())))?;
+    let mut first = if settled > 0 { settled + 1 } else { first_stored.unwrap_or(1) };
+    if let Some(superseded) = first_stored.filter(|first| *first <= settled) {
+        reader.extent.first = superseded;
     }
-    if let Some(fault) = fault {
-        return Err(fault);
+    let mut log = guarded(|| log_name(database))?.map(in_log).transpose()?;
+    if let Some(log) = &mut log {
+        // The entries before a whole value in the log may be overwritten already.
+        let whole = log.waiting().iter().rfind(|slot| slot.kind == Kind::Whole);
+        first = whole.map_or(first, |whole| whole.number.max(first));
+        log.release(first.saturating_sub(1));
+        guarded(|| release_checkpointed(log, &table))?;
     }
+    reader.merge::<F>(&table, first, log.as_ref())?;
     if reader.begun.is_some() {
         return Err(Fault::torn(format!("the last entry is truncated after record {}", reader.last)));
     }
-    let mut log = guarded(|| log_name(database))?.map(|name| in_log(name, reader.last)).transpose()?;
-    for logged in log.iter().flat_map(Log::waiting) {
-        reader.record::<F>(logged.number, &logged.bytes)?;
-    }
     reader.apply_deltas::<F>()?;
-    log.iter_mut().for_each(Log::forget_replaced);
     Ok(Read { extent: reader.extent, value: reader.value, places, log, encoding: reader.encoding })
+}
+
+/// Releases the records that the journal has too. A checkpoint takes the oldest ones.
+fn release_checkpointed(log: &mut Log, table: &Table) -> Result<(), redb::Error> {
+    while let Some(number) = log.waiting().front().map(|slot| slot.number)
+        && table.get(number)?.is_some()
+    {
+        log.release(number);
+    }
+    Ok(())
 }
 
 /// Returns the name of the log, if there is one.
@@ -116,6 +120,25 @@ struct Reader<S> {
 }
 
 impl<S: Serialize + DeserializeOwned> Reader<S> {
+    /// Reads the records of the table from number `first` on, and those of the log between and after them.
+    fn merge<F: Form<S>>(&mut self, table: &Table, first: u64, log: Option<&Log>) -> Result<(), Fault> {
+        let mut logged = log.into_iter().flat_map(|log| log.waiting().iter().map(move |slot| (log, slot))).peekable();
+        let mut read_logged = |reader: &mut Self, end: Option<u64>| {
+            while let Some((log, slot)) = logged.next_if(|(_, slot)| end.is_none_or(|end| slot.number < end)) {
+                reader.record::<F>(slot.number, &log.load(slot)?.bytes)?;
+            }
+            Ok(())
+        };
+        let mut rows = guarded(|| Ok(table.range(first..)?))?;
+        let mut next_row =
+            || Ok(rows.next().transpose()?.map(|(number, bytes)| (number.value(), bytes.value().to_vec())));
+        while let Some((number, bytes)) = guarded(&mut next_row)? {
+            read_logged(self, Some(number))?;
+            self.record::<F>(number, &bytes)?;
+        }
+        read_logged(self, None)
+    }
+
     /// Reads the next record, which may end an entry.
     fn record<F: Form<S>>(&mut self, number: u64, bytes: &[u8]) -> Result<(), Fault> {
         let Some(record) = Record::read(number, bytes) else {
@@ -125,7 +148,7 @@ impl<S: Serialize + DeserializeOwned> Reader<S> {
             return Err(Fault::torn(format!("record {number} of incarnation {} is out of range", record.incarnation)));
         }
         if self.last != 0 && number != self.last + 1 {
-            return Err(Fault::torn(format!("record {number} is out of sequence")));
+            return Err(Fault::torn(format!("record {} is corrupt or missing in {LOG_FILE} or {FILE}", self.last + 1)));
         }
         self.last = number;
         match (record.kind, self.begun.take()) {
@@ -159,7 +182,6 @@ impl<S: Serialize + DeserializeOwned> Reader<S> {
             _ => self.apply_deltas::<F>()?,
         }
         match (kind, &mut self.value) {
-            // A whole value after the first entry comes from the log; the earlier entries are not removed yet.
             (Kind::Whole, value) => (*value, self.encoding) = decode_whole::<S, F>(body)?,
             (Kind::Start | Kind::Delta, _) if !is_first => {}
             (Kind::Change, Some(value)) if !is_first => F::apply(value, decode_as::<S, F, _>(self.encoding, body)?),
@@ -217,7 +239,7 @@ mod tests {
 
     fn read_all(database: &Database) -> Result<(Extent, Option<String>), Fault> {
         let in_pieces = |places: &[Place]| panic!("nothing lies in pieces: {places:?}");
-        let read = read::<String, Whole>(database, in_pieces, |name, _| panic!("there is no log {name:?}"))?;
+        let read = read::<String, Whole>(database, in_pieces, |name| panic!("there is no log {name:?}"))?;
         Ok((read.extent, read.value))
     }
 

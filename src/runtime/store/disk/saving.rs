@@ -36,17 +36,20 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     fn write(&mut self, database: &Database, entry: Entry) -> Result<(), Fault> {
         self.ahead += entry.body().len();
         if !self.append(&entry)? {
-            return self.write_through(database, &entry);
+            // A whole value supersedes the records of the log.
+            let count = if entry.is_whole() { 0 } else { self.due_with_commit() };
+            return self.write_through(database, count, &entry);
         }
         invariant!(is_durable(&self.directory.join(medium::LOG_FILE)), "record {} is not durable", entry.first);
         self.extent = self.extent.with(&entry);
         self.reached()
     }
 
-    /// Writes an entry to the database, with those that only the log has.
-    fn write_through(&mut self, database: &Database, entry: &Entry) -> Result<(), Fault> {
-        self.extent = journal::write(database, self.extent, self.logged(), entry)?;
-        self.all_taken();
+    /// Writes an entry to the database, and checkpoints the first `count` records of the log in the same commit.
+    fn write_through(&mut self, database: &Database, count: usize, entry: &Entry) -> Result<(), Fault> {
+        let logged = self.load_logged(count)?;
+        self.extent = journal::write(database, self.extent, &logged, entry)?;
+        self.on_committed(&logged);
         if self.extent.settled == 0 && !self.places.is_empty() {
             self.replace_pieces(Vec::new());
         }
@@ -66,20 +69,39 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         }
     }
 
-    /// Returns the entries that only the log has.
-    pub(super) fn logged(&self) -> &[Sealed] {
-        self.log.as_ref().map_or(&[], Log::waiting)
+    /// Returns the number of records that only the log has.
+    pub(super) fn logged(&self) -> usize {
+        self.log.as_ref().map_or(0, |log| log.waiting().len())
     }
 
-    /// Notes that the database has all entries.
-    fn all_taken(&mut self) {
-        self.log.iter_mut().for_each(|log| log.taken(log.waiting().len()));
+    /// Returns the number of the log's records that must be checkpointed when the database gets a later entry.
+    fn due_with_commit(&self) -> usize {
+        match &self.log {
+            Some(log) if log.is_ring() && log.is_long() => log.checkpoint_size(),
+            Some(log) if log.is_ring() => 0,
+            // Earlier releases read the log only after the whole journal.
+            _ => self.logged(),
+        }
+    }
+
+    /// Reads the first `count` records that only the log has.
+    fn load_logged(&self, count: usize) -> Result<Vec<Sealed>, Fault> {
+        let Some(log) = &self.log else { return Ok(Vec::new()) };
+        log.waiting().iter().take(count).map(|slot| log.load(slot)).collect()
+    }
+
+    /// Releases the records of the log that a commit has checkpointed or superseded.
+    fn on_committed(&mut self, checkpointed: &[Sealed]) {
+        let superseded = self.extent.settled.max(self.extent.first.saturating_sub(1));
+        if let Some(log) = &mut self.log {
+            log.release(checkpointed.last().map_or(0, |record| record.number).max(superseded));
+        }
         self.is_crowded = false;
     }
 
     /// Does some of the work that saves have deferred, and returns whether more remains.
     pub(super) fn do_deferred_work(&mut self, database: &Database) -> Result<bool, Fault> {
-        let is_long = !self.is_crowded && self.log.as_ref().is_some_and(Log::is_long) && self.take_over(database)?;
+        let is_long = !self.is_crowded && self.make_room(database)?;
         // Even while the log is long: deferred pieces must be written before a save needs them.
         if self.do_some()? || is_long {
             return Ok(true);
@@ -92,14 +114,20 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         Ok(self.extent.has_settled())
     }
 
-    /// Checkpoints some entries of the log into the database, and returns whether more remain.
-    fn take_over(&mut self, database: &Database) -> Result<bool, Fault> {
-        let Some(log) = &mut self.log else { return Ok(false) };
-        let logged = log.first();
-        journal::take_over(database, logged)?;
-        log.taken(logged.len());
-        self.reached()?;
-        self.check_invariants(Event::Checkpoint, None);
+    /// Grows the log and checkpoints some of its entries, if either is due. Returns whether it is still long.
+    fn make_room(&mut self, database: &Database) -> Result<bool, Fault> {
+        if let Some(log) = &mut self.log
+            && log.grow()?
+        {
+            self.check_invariants(Event::Growth, None);
+        }
+        if let Some(log) = self.log.as_ref().filter(|log| log.is_long()) {
+            let logged = self.load_logged(log.checkpoint_size())?;
+            journal::take_over(database, &logged)?;
+            self.on_committed(&logged);
+            self.reached()?;
+            self.check_invariants(Event::Checkpoint, None);
+        }
         Ok(self.log.as_ref().is_some_and(Log::is_long))
     }
 
@@ -126,7 +154,8 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             }
             _ => self.entry(Kind::Whole, incarnation, &value)?,
         };
-        self.write_through(database, &entry)?;
+        // The log gets a new key, and so the database must have all that is needed.
+        self.write_through(database, if entry.is_whole() { 0 } else { self.logged() }, &entry)?;
         self.begin_log(database)?;
         self.check_invariants(Event::Start, value.as_ref());
         Ok((incarnation, value))
@@ -134,7 +163,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
 
     /// Starts a log that has no records of the previous incarnation.
     fn begin_log(&mut self, database: &Database) -> Result<(), Fault> {
-        invariant!(self.logged().is_empty(), "a new log replaces records that the journal lacks");
+        invariant!(self.logged() == 0, "a new log replaces records that the journal lacks");
         self.note_format(head::WITHOUT_DELTAS)?;
         let key = env::random();
         let log = Log::begin(&self.medium, key, self.log.is_some())?;
@@ -161,7 +190,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         };
         let Some(mut change) = F::change(before, value) else { return Ok(None) };
         if F::shorten(before, &mut change) {
-            self.note_format(head::FORMAT)?;
+            self.note_format(head::WITH_DELTAS)?;
         }
         let entry = self.entry(Kind::Change, self.extent.incarnation, &change)?;
         Ok((!self.must_compact(self.extent.with(&entry), value)).then_some((entry, change)))
@@ -257,7 +286,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         if entry.body().len() > new.len() / 2 || self.extent.with(&entry).is_long() {
             return Ok(None);
         }
-        self.note_format(head::FORMAT).map(|()| Some(entry))
+        self.note_format(head::WITH_DELTAS).map(|()| Some(entry))
     }
 
     /// Writes at least `bytes` more of a value, or all that is left.
@@ -279,8 +308,10 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         self.note_format(head::WITHOUT_DELTAS)?;
         let after = self.extent.weights.1 - whole.before;
         let value = (whole.last, after, whole.places());
-        self.extent = journal::write_in_pieces(database, self.extent, value, self.logged(), entry)?;
-        self.all_taken();
+        // The entry is in the same commit as the pieces, without which it would not apply.
+        let logged = self.load_logged(self.due_with_commit())?;
+        self.extent = journal::write_in_pieces(database, self.extent, value, &logged, entry)?;
+        self.on_committed(&logged);
         self.replace_pieces(whole.places().to_vec());
         self.reached()
     }

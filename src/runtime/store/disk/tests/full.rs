@@ -95,7 +95,7 @@ fn a_store_resumes_when_disk_space_is_freed() {
     for room in (0..200_000).step_by(4096 * 3 + 100) {
         failures += check_with_room_made::<Whole>(room) + check_with_room_made::<Changes>(room);
     }
-    assert!(failures > 100, "{failures} saves have failed");
+    assert!(failures > 50, "{failures} saves have failed");
 }
 
 #[test]

@@ -281,7 +281,7 @@ fn corrupt_or_missing_pieces_are_rejected() {
 /// also when the store has got the latest format.
 #[test]
 fn a_large_value_of_the_first_format_migrates_to_pieces() {
-    let medium = new_medium();
+    let medium = new_medium_of_format(head::FIRST);
     let database = Contained::open(Arc::new(medium.clone())).expect("it opens");
     let mut extent = Extent::default();
     for (kind, body) in

@@ -4,6 +4,7 @@ mod crash;
 mod full;
 mod large;
 mod refusal;
+mod ring;
 mod rot;
 mod sectors;
 pub(super) mod simulated;
@@ -25,6 +26,13 @@ fn owner() -> Owner {
 /// Creates a store on a medium without faults.
 fn new_medium() -> Simulated {
     made_on(Simulated::holding(Vec::new()))
+}
+
+/// Creates a store as an earlier release has.
+fn new_medium_of_format(format: u32) -> Simulated {
+    let medium = new_medium();
+    head::note_format(&medium, format).expect("there is memory");
+    medium.at_rest()
 }
 
 fn made_on(medium: Simulated) -> Simulated {

@@ -72,11 +72,11 @@ fn displaying_an_owner_escapes_control_characters() {
 fn a_later_format_is_refused() {
     let directory = made();
     let mut bytes = content(&directory);
-    bytes[12] = 6;
+    bytes[12] = 7;
     let checksum = crc32fast::hash(&bytes[..16]);
     bytes[16..20].copy_from_slice(&checksum.to_le_bytes());
     fs::write(directory.path().join("store").join(FILE), bytes).expect("it can be written");
-    assert!(matches!(refused(&directory, &owner()), Fault::Newer { found: 6, known: 5 }));
+    assert!(matches!(refused(&directory, &owner()), Fault::Newer { found: 7, known: 6 }));
 }
 
 /// Only Linux has boot IDs.

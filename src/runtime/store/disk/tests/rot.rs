@@ -66,7 +66,9 @@ fn a_flipped_bit_is_an_error_or_harmless() {
             *(if opened { &mut harmless } else { &mut refused }) += 1;
         }
         println!("{name}, {file}: {refused} refused, {harmless} harmless");
-        assert!(refused > 200, "{name}, {file}: {refused} refused, {harmless} harmless");
+        // Most records of the log are superseded by a whole value, and are not needed.
+        let least = if file == LOG_FILE { 50 } else { 200 };
+        assert!(refused > least, "{name}, {file}: {refused} refused, {harmless} harmless");
     }
 }
 
