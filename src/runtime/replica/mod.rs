@@ -65,9 +65,16 @@
 //!
 //! # The journal
 //!
-//! A machine in memory has a journal, `replica.state`: a snapshot and the commands since. It is rewritten when it has
-//! doubled and has grown by four times [`Options::log_bytes`]. A shutdown also rewrites it, and so does an idle second
-//! if the last snapshot was below 64 KiB and no retry needs the commands.
+//! A machine in memory has a journal, `replica.state`: a snapshot and the commands since. The replica flushes it after
+//! an idle second, and at the latest after 2 MiB of commands, or an eighth of [`Options::log_bytes`] if that is less.
+//! Until then, the log keeps those commands.
+//!
+//! A flush appends the commands, unless it writes a new snapshot. It does that in these cases:
+//!
+//! - The journal has doubled, and has grown by four times `log_bytes`.
+//! - The replica shuts down.
+//! - The snapshot is cheap, and no retry needs the commands. It is cheap if the last one had less than a quarter of the
+//!   length of the new commands, or, after an idle second, less than 64 KiB.
 //!
 //! Calls wait while the state is copied, but a large snapshot is then written between commands. A
 //! [`MemoryStateMachine`] is decoded again to verify it. That needs memory for a second copy or for the encoded state,

@@ -194,7 +194,7 @@ impl<A: Application> Thread<A> {
             let is_awaited = |call: &Call<_>| command.session == 0 || !call.reply.is_closed();
             let call = proposals.next_if(|(proposed, call)| *proposed == index && is_awaited(call));
             self.answer(effect, command.session, call.map(|(_, call)| call));
-            if self.unflushed >= self.shared.limits.in_flight() / 4 {
+            if self.is_flush_due() {
                 self.flush().map_err(Error::machine)?;
             }
         }
@@ -312,12 +312,22 @@ impl<A: Application> Thread<A> {
         self.shared.applied.store(index, Relaxed);
     }
 
+    /// The engine keeps the unflushed commands, and needs room for further ones during the flush.
+    fn is_flush_due(&self) -> bool {
+        let limit = self.shared.limits.in_flight() / 4;
+        match self.machine.journal() {
+            // The time of its flush depends only on the bytes, and short commands weigh much more than those.
+            Some(journal) => journal.pending_bytes() >= limit || self.unflushed >= 2 * limit,
+            None => self.unflushed >= limit,
+        }
+    }
+
     /// While the disk is full, the engine keeps the commands, and accepts no more once its backlog is full too.
     fn flush(&mut self) -> Result<(), MachineError> {
         if self.full_since.is_some_and(|since| since.elapsed() < IDLE.get()) {
             return Ok(());
         }
-        match self.saving(A::flush) {
+        match self.flush_machine() {
             Err(error) if is_harmless(&error) => {
                 self.shared.note(error.to_string());
                 // A state that cannot be encoded is the same on all replicas, so another leader would not help.
@@ -334,6 +344,13 @@ impl<A: Application> Thread<A> {
             }
         }
         Ok(())
+    }
+
+    fn flush_machine(&mut self) -> Result<(), MachineError> {
+        if let Some(journal) = self.machine.journal_mut() {
+            journal.is_needed_for_retries = self.outputs.need_journal(journal.base);
+        }
+        self.saving(A::flush)
     }
 }
 

@@ -4,6 +4,9 @@
 //! proportional to that of the commands. While the previous program may return, the journal is *pinned*: it keeps that
 //! program's snapshot and version, and only grows.
 //!
+//! Until a flush, the node's log keeps the commands. If a snapshot is much shorter than they are, the flush writes that
+//! instead, and they never reach this file.
+//!
 //! Commands wait for a flush, so each flush writes only a share of a large snapshot. Until the new file is complete,
 //! commands go to both files.
 
@@ -28,6 +31,10 @@ pub(crate) const CHUNK: Tunable<usize> = Tunable::new("journal chunk", 1 << 20, 
 /// The length of a snapshot up to which writing it costs little more than appending to the file.
 const SMALL: Tunable<u64> = Tunable::new("small snapshot", 64 << 10, 0..=1 << 20);
 
+/// The factor by which the commands of a flush must exceed the last snapshot to be replaced by a new one. A byte of a
+/// snapshot costs more, because it must be encoded first.
+const SNAPSHOT_COST: Tunable<u64> = Tunable::new("snapshot cost", 4, 0..=4);
+
 /// The bytes of a new file that a flush writes for each byte of commands.
 const PACE: Tunable<u64> = Tunable::new("journal pace", 8, 2..=16);
 
@@ -50,6 +57,8 @@ pub(crate) struct Journal {
     pub layout: Layout,
     /// Pins a journal that has the program's version.
     pub is_held: bool,
+    /// Whether a retry may need the commands since the snapshot. They are then kept until the file has doubled.
+    pub is_needed_for_retries: bool,
     /// The length of the file, and of the snapshot in it. `None` if the file must be replaced.
     lengths: Option<(u64, u64)>,
     min_growth: u64,
@@ -72,6 +81,7 @@ impl Journal {
             version: 0,
             layout: Layout::plain(Encoding::Postcard),
             is_held: false,
+            is_needed_for_retries: false,
             lengths: None,
             min_growth,
             retry_length: 0,
@@ -87,6 +97,11 @@ impl Journal {
     /// Returns whether a flush has work to do even without new commands.
     pub fn is_rewriting(&self) -> bool {
         self.rewrite.is_some()
+    }
+
+    /// Returns the bytes of the commands since the last flush.
+    pub fn pending_bytes(&self) -> u64 {
+        self.pending.len() as u64
     }
 
     pub fn is_small(&self) -> bool {
@@ -180,13 +195,13 @@ impl Journal {
             self.flushed,
             self.index
         );
-        let added = self.pending.len() as u64;
+        let added = self.pending_bytes();
         match self.lengths {
             None if self.index == 0 => Ok(()),
             None if self.is_pinned() => self.rebase(self.base, self.version, &mut self.parts()?),
             None => self.write_snapshot(snapshot),
             Some((length, first)) => {
-                if self.is_rewriting() || added > 0 && !self.is_pinned() && length + added >= self.length_limit(first) {
+                if self.is_rewriting() || added > 0 && !self.is_pinned() && self.is_snapshot_due(length, first) {
                     match self.advance_rewrite(snapshot, (PACE.get() * added).max(self.min_growth / STEPS.get())) {
                         Err(error) if self.lengths.is_some() => tracing::error!("{error}; the journal grows instead"),
                         result => result?,
@@ -285,8 +300,12 @@ impl Journal {
         Ok((header.tag.encoding, reader))
     }
 
-    fn length_limit(&self, snapshot: u64) -> u64 {
-        snapshot.saturating_add(snapshot.max(self.min_growth)).max(self.retry_length)
+    /// Returns whether the pending commands should go into a new snapshot, given the lengths of the file and its own.
+    fn is_snapshot_due(&self, length: u64, snapshot: u64) -> bool {
+        let added = self.pending_bytes();
+        let has_doubled = length + added >= snapshot.saturating_add(snapshot.max(self.min_growth));
+        let is_cheaper = added > snapshot * SNAPSHOT_COST.get() && !self.is_needed_for_retries;
+        (has_doubled || is_cheaper) && length + added >= self.retry_length
     }
 
     fn write_snapshot(&mut self, snapshot: Snapshot<'_>) -> Result<(), MachineError> {
@@ -366,6 +385,27 @@ mod tests {
         assert!(stored.iter().map(|it| encoding::decode::<u64>(it).unwrap()).eq(1..=journal.index));
         assert_eq!(header.index, journal.base);
         Ok(())
+    }
+
+    #[test]
+    fn a_flush_writes_a_snapshot_in_place_of_much_longer_commands() {
+        let flush = |commands: u64, prepare: fn(&mut Journal)| {
+            let directory = tempfile::tempdir().unwrap();
+            let mut journal = Journal::new(Medium(directory.path().join("state")), Upgrades::default(), 1 << 20);
+            let snapshot = |layout: Layout| {
+                Ok(Box::new(encoding::chunks(iter::once(Ok::<u64, _>(0)), 8, layout.values)) as OwnedChunks)
+            };
+            let command = encoding::encode(&"x".repeat(1000), Encoding::Cbor).unwrap();
+            journal.push(None, &command, &snapshot).unwrap();
+            prepare(&mut journal);
+            (1..commands).for_each(|_| journal.push(None, &command, &snapshot).unwrap());
+            journal.flush(&snapshot).unwrap();
+            (journal.base, fs::metadata(&journal.file.0).unwrap().len() / SECTOR)
+        };
+        assert_eq!(flush(20, |_| {}), (20, 1));
+        assert_eq!(flush(12, |_| {}), (0, 4));
+        assert_eq!(flush(20, |journal| journal.is_needed_for_retries = true), (0, 6));
+        assert_eq!(flush(20, |journal| journal.is_held = true), (0, 6));
     }
 
     #[test]
