@@ -92,10 +92,10 @@ fn check_with_room_made<F: Form<Map>>(room: usize) -> usize {
 #[ignore = "slow; .ci/long runs it"]
 fn a_store_resumes_when_disk_space_is_freed() {
     let mut failures = 0;
-    for room in (0..200_000).step_by(4096 * 3 + 100) {
+    for room in (0..200_000).step_by(4096 + 100) {
         failures += check_with_room_made::<Whole>(room) + check_with_room_made::<Changes>(room);
     }
-    assert!(failures > 50, "{failures} saves have failed");
+    assert!(failures > 100, "{failures} saves have failed");
 }
 
 #[test]

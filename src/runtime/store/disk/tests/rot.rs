@@ -45,7 +45,7 @@ fn places(image: &[u8], random: &mut Random) -> Vec<usize> {
     for (number, page) in image.chunks(4096).enumerate().skip(2) {
         let used = page.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
         if used > 0 {
-            places.extend((0..10.min(used)).chain((0..2).map(|_| random.below(used))).map(|at| number * 4096 + at));
+            places.extend((0..10.min(used)).chain((0..30).map(|_| random.below(used))).map(|at| number * 4096 + at));
         }
     }
     places
@@ -66,9 +66,7 @@ fn a_flipped_bit_is_an_error_or_harmless() {
             *(if opened { &mut harmless } else { &mut refused }) += 1;
         }
         println!("{name}, {file}: {refused} refused, {harmless} harmless");
-        // Most records of the log are superseded by a whole value, and are not needed.
-        let least = if file == LOG_FILE { 50 } else { 200 };
-        assert!(refused > least, "{name}, {file}: {refused} refused, {harmless} harmless");
+        assert!(refused > 200, "{name}, {file}: {refused} refused, {harmless} harmless");
     }
 }
 
