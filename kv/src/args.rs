@@ -45,7 +45,7 @@ its store, remove it, then add a new one.
 SYNOD_TOKEN gives the admin token, and SYNOD_CA_FILE the CA of a node that uses TLS.")]
 pub struct Members {
     /// HTTP address of any node of the cluster
-    #[arg(long = "endpoint", alias = "at", value_name = "HOST:PORT")]
+    #[arg(long = "endpoint", value_name = "HOST:PORT")]
     pub at: String,
     /// The change to make; without one, the members are listed.
     #[command(subcommand)]
@@ -96,7 +96,7 @@ Its checksums are verified before it is saved. A stopped node may lack the lates
 SYNOD_TOKEN gives the admin token, and SYNOD_CA_FILE the CA of a node that uses TLS.")]
 pub struct Backup {
     /// HTTP address of any node of the cluster
-    #[arg(long = "endpoint", alias = "at", value_name = "HOST:PORT", required_unless_present = "config")]
+    #[arg(long = "endpoint", value_name = "HOST:PORT", required_unless_present = "config")]
     pub at: Option<String>,
     /// Read the data directory of the stopped node with this configuration file instead
     #[arg(long, value_name = "FILE", conflicts_with = "at")]
@@ -171,7 +171,7 @@ Each node has its own configuration file, with its own id:
   engine = \"raft\"                   # or \"paxos\"; or \"abd\", which cannot compare and set
   timeout = 5.0                     # seconds until a request fails with 503 or 504
   connections = 768                 # maximum client connections; beyond it, clients get 503
-  client_timeout = 30.0             # seconds a client may take to send or read (alias: patience)
+  client_timeout = 30.0             # seconds a client may take to send or read
   # These keys show examples. Without hosts, origins, tokens or tls, only web pages are refused.
   quota_bytes = 2147483648          # writes get 507 past it; default: 1/4 of memory (abd: 1/16)
   history_bytes = 67108864          # changes kept for watches and pages; default: up to this

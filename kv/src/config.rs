@@ -1,11 +1,8 @@
 //! The configuration of a node.
 
-mod paths;
-
 use super::backend::{Engine, KEY_MAX, VALUE_MAX};
 use super::refusal;
 use crate::exit::Refusal;
-use paths::Paths;
 use serde::Deserialize;
 use std::num::{NonZeroU64, NonZeroUsize};
 use std::ops::RangeInclusive;
@@ -15,6 +12,7 @@ use synod::quorum::Majority;
 use synod::runtime::Config;
 use synod::runtime::node::ConfigError;
 use synod::runtime::store::Owner;
+use synod::runtime::store::disk::{Fault, owner_of};
 use synod::service::key_value::keyspace::HISTORY;
 use synod::stateright::actor::Id;
 use synod_platform::memory;
@@ -37,8 +35,6 @@ pub struct Settings {
     pub history: u64,
     /// The access rules.
     pub security: Security,
-    /// Warnings about the configuration file.
-    pub warnings: Vec<String>,
 }
 
 /// The overflow connections of a node that may open enough files.
@@ -88,7 +84,7 @@ struct Application {
     timeout: f64,
     #[serde(default = "connections")]
     connections: NonZeroUsize,
-    #[serde(default = "client_timeout", alias = "patience")]
+    #[serde(default = "client_timeout")]
     client_timeout: f64,
     quota_bytes: Option<NonZeroU64>,
     history_bytes: Option<u64>,
@@ -102,8 +98,8 @@ struct Application {
 }
 
 impl Application {
-    /// Validates the access settings, and resolves their paths.
-    fn security(&self, paths: &mut Paths<'_>) -> Result<Security, String> {
+    /// Validates the access settings, and resolves their paths beside the configuration `file`.
+    fn security(&self, file: &Path) -> Result<Security, String> {
         if let Some(host) = self.hosts.iter().flatten().find(|host| *host != "*" && host.contains([':', '/', '*'])) {
             return Err(format!("application.hosts: {host:?} must be a DNS name without scheme or port, or \"*\""));
         }
@@ -117,17 +113,43 @@ impl Application {
             ("tls.certificate", self.tls.as_ref().map(|tls| &tls.certificate)),
             ("tls.key", self.tls.as_ref().map(|tls| &tls.key)),
         ] {
-            path.map_or(Ok(()), |path| paths.check(path)).map_err(|reason| format!("application.{key}: {reason}"))?;
+            path.map_or(Ok(()), |path| synod_platform::toml::check_path(path, Some(file)))
+                .map_err(|reason| format!("application.{key}: {reason}"))?;
         }
-        let mut path = |path: &PathBuf| paths.input(path);
+        let path = |path: &PathBuf| beside(file, path);
         Ok(Security {
             hosts: self.hosts.clone(),
             origins: self.origins.clone(),
-            token_file: self.token_file.as_ref().map(&mut path),
-            admin_token_file: self.admin_token_file.as_ref().map(&mut path),
+            token_file: self.token_file.as_ref().map(path),
+            admin_token_file: self.admin_token_file.as_ref().map(path),
             tls: self.tls.as_ref().map(|tls| ClientTls { certificate: path(&tls.certificate), key: path(&tls.key) }),
         })
     }
+}
+
+/// Resolves a path of the configuration `file`, relative to that file.
+fn beside(file: &Path, path: &Path) -> PathBuf {
+    let path = file.parent().unwrap_or(Path::new("")).join(path);
+    std::path::absolute(&path).unwrap_or(path)
+}
+
+/// Resolves the data directory. Fails if it does not exist, while the same path leads from the working directory to the
+/// node's store: `init` would otherwise create an empty store that hides it.
+fn data_directory(file: &Path, path: &Path, node: &Config) -> Result<PathBuf, String> {
+    let data = beside(file, path);
+    let has_store = || match owner_of(path) {
+        Ok(owner) => owner.cluster == node.cluster && usize::from(owner.node) == node.id,
+        // A store whose owner cannot be read may be this node's.
+        Err(error) => path.is_dir() && !matches!(error.fault, Fault::Vanished),
+    };
+    if data.exists() || !has_store() {
+        return Ok(data);
+    }
+    Err(format!(
+        "data: {path:?} is relative to this file, and {} does not exist, but the working directory has the node's store \
+         under that name; move the store, or write its full path",
+        data.display()
+    ))
 }
 
 /// The default quota of a node with this much memory. The rest is for overwritten values, the log, the history, and a
@@ -182,11 +204,10 @@ impl Settings {
     pub fn load(file: &Path) -> Result<Self, Refusal> {
         let wrong = |reason: String| Refusal(format!("{}: {reason}", file.display()));
         let mut node = Config::load(file).map_err(refusal)?;
-        let mut paths = Paths::new(file);
-        node.record.folder = node.record.folder.map(|directory| paths.recordings(&directory, node.id));
+        node.record.directory = node.record.directory.map(|directory| beside(file, &directory));
         if let Some(tls) = &mut node.transport.tls {
-            for pem in [&mut tls.authorities, &mut tls.certificate, &mut tls.key] {
-                *pem = paths.input(pem);
+            for pem in [&mut tls.ca, &mut tls.certificate, &mut tls.key] {
+                *pem = beside(file, pem);
             }
         }
         let application: Application = node.of_application().map_err(|error| match error {
@@ -200,10 +221,10 @@ impl Settings {
             time.ok_or_else(|| wrong(format!("application.{key}: {rule}, not {seconds:?}")))
         };
         let timeout = time("timeout", application.timeout)?;
-        let client_timeout = time("client_timeout (alias: patience)", application.client_timeout)?;
+        let client_timeout = time("client_timeout", application.client_timeout)?;
         let data =
             node.data.clone().ok_or_else(|| wrong("data: missing; set it to the node's data directory".to_string()))?;
-        let data = paths.data(&data, &node);
+        let data = data_directory(file, &data, &node).map_err(wrong)?;
         if node.transport.frame_limit < FRAME_MIN {
             let limit = node.transport.frame_limit;
             return Err(wrong(format!(
@@ -214,7 +235,8 @@ impl Settings {
             let (least, most) = SCALES.into_inner();
             return Err(wrong(format!("timers.scale: must be from {least} to {most}, not {:?}", node.timers.scale)));
         }
-        let (security, memory) = (application.security(&mut paths).map_err(wrong)?, memory::limit());
+        let security = application.security(file).map_err(wrong)?;
+        let memory = memory::limit();
         let quota = application.quota_bytes.map_or(quota(memory, application.engine), NonZeroU64::get);
         let history = application.history_bytes.unwrap_or(history(memory));
         if history < HISTORY_MIN {
@@ -227,7 +249,7 @@ impl Settings {
         let limits =
             Limits { connections: application.connections, overflow: OVERFLOW, client_timeout, timeout, buffer_bytes };
         let defaults = Settings::new(node, data, application.http, application.engine)?;
-        Ok(Settings { limits, quota, history, security, warnings: paths.warnings, ..defaults })
+        Ok(Settings { limits, quota, history, security, ..defaults })
     }
 
     /// Returns the defaults, for a node that shares its process with the other nodes.
@@ -243,7 +265,7 @@ impl Settings {
             buffer_bytes: buffers(memory),
         };
         let (quota, history, security) = (quota(memory, engine), history(memory), Security::default());
-        Ok(Settings { node, data, http, limits, engine, quota, history, security, warnings: Vec::new() })
+        Ok(Settings { node, data, http, limits, engine, quota, history, security })
     }
 
     /// Returns the scheme of the node's URL.

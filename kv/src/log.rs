@@ -9,7 +9,7 @@ use std::env;
 use std::io::stderr;
 use std::sync::OnceLock;
 use synod::runtime::node::meters;
-use tracing_subscriber::filter::{ParseError, Targets};
+use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 use writer::Writer;
@@ -25,7 +25,7 @@ static WRITER: OnceLock<Writer> = OnceLock::new();
 /// Starts logging to standard error, at the level `usually` unless the environment variable overrides it.
 pub fn tell(usually: &str) -> Result<(), Refusal> {
     let wanted = env::var(VARIABLE).unwrap_or_else(|_| usually.to_string());
-    let targets = targets(&wanted).map_err(|_| {
+    let targets = wanted.parse::<Targets>().map_err(|_| {
         Refusal(format!(
             "{VARIABLE}=\"{}\" is not a valid log filter; use a level (info) or TARGET=LEVEL pairs",
             wanted.escape_debug()
@@ -45,13 +45,6 @@ pub fn drain() -> bool {
     WRITER.get().is_none_or(Writer::drain)
 }
 
-/// Parses a log filter. The former names of this crate's targets still work.
-fn targets(wanted: &str) -> Result<Targets, ParseError> {
-    let former = ["synod::service", "synod_cli::service", "synod_cli"];
-    let wanted = wanted.replace("::service::keeper", "::service::backend");
-    former.iter().fold(wanted, |wanted, name| wanted.replace(name, env!("CARGO_CRATE_NAME"))).parse()
-}
-
 /// Installs the metrics recorder. Must be called before any node starts.
 pub fn record() -> Result<PrometheusHandle, Refusal> {
     let builder = PrometheusBuilder::new().set_buckets(&SECONDS).map_err(refusal)?;
@@ -61,19 +54,4 @@ pub fn record() -> Result<PrometheusHandle, Refusal> {
     resources::describe();
     meters::describe();
     Ok(recorded)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use tracing::Level;
-
-    #[test]
-    fn log_filters_accept_the_former_target_name() {
-        let targets = targets("warn,synod::service=debug").expect("it can be read");
-        assert!(
-            targets.would_enable(module_path!(), &Level::DEBUG)
-                && !targets.would_enable("synod::runtime", &Level::INFO)
-        );
-    }
 }

@@ -26,7 +26,6 @@ pub fn run(args: &Serve, out: &mut Output<'_>) -> Result<Exit, Refusal> {
 fn serve<K: Backend>(args: &Serve, settings: Settings, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     log::tell("warn")?;
     signals::ignore_hangup()?;
-    settings.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
     let store = match Store::<K>::open(&settings.data, &settings.owner()) {
         Ok(store) => store,
         Err(error) if matches!(error.fault, Fault::Vanished) => return Err(block_on(vanished(args, &settings))?),

@@ -19,46 +19,39 @@ fn a_full_configuration_parses_and_round_trips() {
     let all = "cluster = \"orders\"\nid = 0\naddresses = [\"a:1\", \"\", \"c:3\"]\ndata = \"/data\"\nseed = 7\n\
                batch = 10\n\
                listen = \"0.0.0.0:1\"\n[queues]\nmessages = 1\nrequests = 2\nindications = 3\n[timers]\nscale = 2.5\n\
-               [record]\nfolder = \"/record\"\nparts = 4\n[transport]\n\
-               frame_limit = 1000\nsilence = 2500\n";
+               [record]\ndirectory = \"/record\"\nmax_files = 4\n[transport]\n\
+               frame_limit = 1000\nidle_timeout = 2500\n";
     let config = Config::from_toml(all).unwrap();
     let queues = &config.queues;
     assert_eq!((queues.messages.get(), queues.requests.get(), queues.indications.get()), (1, 2, 3));
     assert_eq!((config.data.as_deref(), config.seed, config.batch.get()), (Some(Path::new("/data")), Some(7), 10));
     assert_eq!((config.listen.as_deref(), config.timers.scale), (Some("0.0.0.0:1"), 2.5));
-    assert_eq!((config.transport.frame_limit, config.transport.silence), (1000, Duration::from_millis(2500)));
-    assert_eq!((config.record.folder.as_deref(), config.record.parts.get()), (Some(Path::new("/record")), 4));
+    assert_eq!((config.transport.frame_limit, config.transport.idle_timeout), (1000, Duration::from_millis(2500)));
+    assert_eq!((config.record.directory.as_deref(), config.record.max_files.get()), (Some(Path::new("/record")), 4));
     assert_eq!(Config::from_toml(&toml::to_string(&config).unwrap()).unwrap(), config);
 }
 
 #[test]
-fn old_key_names_are_aliases_of_the_standard_ones() {
-    let of = |[directory, bytes, files, handshake, handshakes, idle, write, ca]: [&str; 8]| {
-        Config::from_toml(&format!(
-            "{LEAST}[record]\n{directory} = \"/r\"\n{bytes} = 1\n{files} = 2\n[transport]\n{handshake} = 3\n\
-             {handshakes} = 4\n{idle} = 5555\n{write} = 6\n\
-             [transport.tls]\n{ca} = \"a\"\ncertificate = \"c\"\nkey = \"k\"\n"
-        ))
-        .unwrap()
-    };
-    assert_eq!(
-        of(["folder", "part_bytes", "parts", "handshake", "half_open", "silence", "stall", "authorities"]),
-        of([
-            "directory",
-            "max_file_bytes",
-            "max_files",
-            "handshake_timeout",
-            "max_handshakes",
-            "idle_timeout",
-            "write_timeout",
-            "ca"
-        ])
-    );
+fn an_unknown_key_is_refused_with_the_keys_of_its_table() {
+    for (table, unknown, known) in [
+        ("record", "folder", "directory"),
+        ("transport", "silence", "idle_timeout"),
+        ("transport.tls", "authorities", "ca"),
+    ] {
+        let error = Config::from_toml(&format!("{LEAST}[{table}]\n{unknown} = 1\n")).unwrap_err().to_string();
+        let (place, keys) = error.split_once(", expected one of ").expect(&error);
+        assert_eq!(place, format!("configuration, line 5, {table}.{unknown}: unknown field `{unknown}`"));
+        assert!(keys.contains(&format!("`{known}`")) && !keys.contains(unknown) && !keys.contains('\n'), "{keys}");
+    }
+}
+
+#[test]
+fn errors_that_are_found_after_parsing_name_the_key() {
     let error = |text: &str| Config::from_toml(&format!("{LEAST}{text}")).unwrap_err().to_string();
     let path = error("[record]\ndirectory = \"~/r\"");
     assert!(path.starts_with("configuration, line 5, record.directory: "), "{path}");
     let idle = error("[transport]\nidle_timeout = 500");
-    assert!(idle.contains("idle_timeout (silence) must be longer than keep_alive, found 500ms and 1s; "), "{idle}");
+    assert!(idle.contains("idle_timeout must be longer than keep_alive, found 500ms and 1s; "), "{idle}");
 }
 
 #[test]
@@ -179,8 +172,9 @@ fn implausible_addresses_names_and_paths_are_refused() {
     let home = "configuration, line 4, data: ~ is not expanded in \"~/data\"; write the full path, \
                 or ./~/data for that name";
     assert_eq!(of("c", "\"a:1\"", "data = \"~/data\"\n").unwrap_err().to_string(), home);
-    let variable = of("c", "\"a:1\"", "\n[record]\nparts = 2\nfolder = \"$HOME/record\"\n").unwrap_err().to_string();
-    assert!(variable.starts_with("configuration, line 7, record.folder: $HOME is not expanded"), "{variable}");
+    let variable =
+        of("c", "\"a:1\"", "\n[record]\nmax_files = 2\ndirectory = \"$HOME/record\"\n").unwrap_err().to_string();
+    assert!(variable.starts_with("configuration, line 7, record.directory: $HOME is not expanded"), "{variable}");
     for fine in ["./~/data", "/home/~", "~data", "data"] {
         assert!(of("c", "\"a:1\"", &format!("data = \"{fine}\"\n")).is_ok(), "{fine}");
     }
@@ -244,10 +238,10 @@ fn the_documented_example_parses_and_shows_the_defaults() {
     (expected.cluster, expected.data, expected.seed) = ("orders".to_string(), Some("/var/lib/orders".into()), Some(7));
     expected.listen = Some("0.0.0.0:7400".to_string());
     (expected.found, expected.encoding) = (Some(false), Some(synod::runtime::Encoding::Cbor));
-    expected.record.folder = Some("/var/log/orders".into());
+    expected.record.directory = Some("/var/log/orders".into());
     expected.transport.tls.clone_from(&config.transport.tls);
     let tls = config.transport.tls.as_ref().expect("it is shown");
-    assert_eq!(tls.authorities, Path::new("/etc/orders/ca.pem"));
+    assert_eq!(tls.ca, Path::new("/etc/orders/ca.pem"));
     assert_eq!(config, expected);
 }
 

@@ -153,7 +153,7 @@ async fn nodes_on_bound_ports_keep_their_data_and_refuse_one_that_is_wiped() {
 async fn neither_a_bound_port_nor_the_configuration_turns_off_the_others_tls() {
     let directory = tempfile::tempdir().unwrap();
     let missing = directory.path().join("missing.pem");
-    let files = TlsFiles { authorities: missing.clone(), certificate: missing.clone(), key: missing };
+    let files = TlsFiles { ca: missing.clone(), certificate: missing.clone(), key: missing };
     let plain = Settings::default();
     let secure = Settings { tls: Some(files), ..Settings::default() };
     let tuned = Settings { queue_messages: 7, ..Settings::default() };

@@ -113,11 +113,11 @@ async fn with_tls_a_join_needs_a_certificate_for_every_id() {
         let names = Vec::from_iter((0..ids).map(|id| certificate_name(&config.cluster, id.into())));
         let certificate = CertificateParams::new(names).unwrap().signed_by(&key, &authority).unwrap();
         let texts = [("ca", authority.pem()), ("crt", certificate.pem()), ("key", key.serialize_pem())];
-        let [authorities, certificate, key] = texts.map(|(extension, text)| {
+        let [ca, certificate, key] = texts.map(|(extension, text)| {
             let file = files.path().join(format!("{machine}.{extension}"));
             std::fs::write(&file, text).map(|()| file).unwrap()
         });
-        config.transport.tls = (ids > 0).then_some(TlsFiles { authorities, certificate, key });
+        config.transport.tls = (ids > 0).then_some(TlsFiles { ca, certificate, key });
         Options::from_config(cluster.path(machine), config)
     };
     let founder = cluster.open(options(0, 64)).await.unwrap();

@@ -20,9 +20,9 @@ pub const CLUSTER: &str = "dairy";
 pub fn quick() -> Settings {
     Settings {
         keep_alive: Duration::from_millis(50),
-        silence: Duration::from_secs(20),
-        handshake: Duration::from_secs(20),
-        stall: Duration::from_secs(20),
+        idle_timeout: Duration::from_secs(20),
+        handshake_timeout: Duration::from_secs(20),
+        write_timeout: Duration::from_secs(20),
         backoff: Duration::from_millis(5),
         backoff_limit: Duration::from_millis(50),
         ..Settings::default()

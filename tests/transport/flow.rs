@@ -88,8 +88,8 @@ async fn a_taken_port_and_invalid_settings_are_reported() {
             Transport::<String>::start(transport, identity, watch::Sender::default().subscribe(), inbox).await;
         started.err().map(|error| error.to_string())
     };
-    let rule = "invalid transport settings: max_handshakes (half_open) must be at least 1";
-    assert_eq!(start(CLUSTER, Settings { half_open: 0, ..quick() }).await.as_deref(), Some(rule));
+    let rule = "invalid transport settings: max_handshakes must be at least 1";
+    assert_eq!(start(CLUSTER, Settings { max_handshakes: 0, ..quick() }).await.as_deref(), Some(rule));
     let name = "cluster name \"\" must be 1 to 200 bytes long";
     assert_eq!(start("", quick()).await.as_deref(), Some(name));
     assert_eq!(start(CLUSTER, quick()).await, None);
@@ -183,7 +183,7 @@ async fn a_peer_that_reads_nothing_costs_bounded_memory_and_gets_the_newest() {
         frame_limit: 100_000,
         queue_messages: 1_000,
         queue_bytes: 200_000,
-        stall: Duration::from_millis(300),
+        write_timeout: Duration::from_millis(300),
         ..quick()
     };
     let lazy = TcpListener::bind("127.0.0.1:0").await.expect("a port is free");

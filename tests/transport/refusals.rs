@@ -126,7 +126,7 @@ async fn a_malformed_message_is_refused() {
 #[tokio::test]
 async fn an_incomplete_handshake_times_out() {
     hangs_up_on(
-        Settings { handshake: Duration::from_millis(300), ..quick() },
+        Settings { handshake_timeout: Duration::from_millis(300), ..quick() },
         &hello(CLUSTER, 2, 0, 1)[..13],
         Refusal::Slow,
     )
@@ -135,7 +135,7 @@ async fn an_incomplete_handshake_times_out() {
 
 #[tokio::test]
 async fn an_idle_connection_times_out() {
-    let settings = Settings { silence: Duration::from_secs(1), ..quick() };
+    let settings = Settings { idle_timeout: Duration::from_secs(1), ..quick() };
     let (zero, one, target) = under_attack(settings).await;
     let mut hand = Hand::dial(target).await;
     assert_eq!(hand.hello(2, 0, 1).await.0, 0);
@@ -145,7 +145,7 @@ async fn an_idle_connection_times_out() {
 
 #[tokio::test]
 async fn many_half_open_connections_do_not_lock_out_a_peer() {
-    let (mut zero, one, target) = under_attack(Settings { half_open: 4, ..quick() }).await;
+    let (mut zero, one, target) = under_attack(Settings { max_handshakes: 4, ..quick() }).await;
     let mut crowd = Vec::new();
     for _ in 0..50 {
         crowd.push(Hand::dial(target).await);

@@ -236,7 +236,7 @@ async fn certificate_files_are_loaded_and_named_in_errors() {
         path
     };
     let files = |id: usize, signed: Signed| TlsFiles {
-        authorities: file("authorities.pem", &authority.pem()),
+        ca: file("authorities.pem", &authority.pem()),
         certificate: file(&format!("{id}.pem"), &signed.certificate),
         key: file(&format!("{id}.key"), &signed.key),
     };
@@ -253,7 +253,7 @@ async fn certificate_files_are_loaded_and_named_in_errors() {
 
     let good = zero.tls.expect("it was put there");
     let wrong = [
-        (TlsFiles { authorities: directory.path().join("absent.pem"), ..good.clone() }, "absent.pem", "I/O error"),
+        (TlsFiles { ca: directory.path().join("absent.pem"), ..good.clone() }, "absent.pem", "I/O error"),
         (TlsFiles { certificate: file("empty.pem", ""), ..good.clone() }, "empty.pem", "no items"),
         (TlsFiles { key: file("text.key", "milk"), ..good.clone() }, "text.key", "no items"),
         (files(1, authority.sign(1)), "1.pem", "is not valid for node-0.dairy"),

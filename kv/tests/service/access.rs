@@ -41,7 +41,7 @@ fn members_and_backups_need_the_admin_token() {
     assert_eq!(ask(address, "PUT", "/kv/a", as_client, "1").status, 200);
     assert_eq!(ask(address, "DELETE", "/members/0", as_client, "").status, 403);
 
-    let mut save = synod(["backup", "--at", &address.to_string()]);
+    let mut save = synod(["backup", "--endpoint", &address.to_string()]);
     assert!(refused(save.arg(&backup).env("SYNOD_TOKEN", "c")).contains("admin token"));
     assert!(done(save.env("SYNOD_TOKEN", "a")).contains("saved 1 keys"));
 
@@ -72,9 +72,9 @@ fn commands_reach_a_node_over_tls_and_its_certificate_is_renewed() {
     let table = format!("[application.tls]\ncertificate = {certificate:?}\nkey = {key:?}\n");
     let mut nodes = Nodes::configured(Engine::Raft, 1, |_| table.clone());
     let url = nodes.node(0).line().expect("it prints its URL");
-    let mut members = synod(["members", "--at", &url]);
+    let mut members = synod(["members", "--endpoint", &url]);
     assert!(refused(&mut members).contains("SYNOD_CA_FILE"));
-    assert!(refused(&mut synod(["members", "--at", &url.replace("https", "http")])).contains("cannot reach"));
+    assert!(refused(&mut synod(["members", "--endpoint", &url.replace("https", "http")])).contains("cannot reach"));
     assert!(done(members.env("SYNOD_CA_FILE", &first)).contains("127.0.0.1"));
 
     issue(directory.path(), &second);

@@ -2,7 +2,7 @@
 
 use crate::http::{Client, ask};
 use crate::members::{read, write};
-use crate::nodes::{Engine, Nodes, Running, done, free_port, is_healthy, synod, tail};
+use crate::nodes::{Engine, Nodes, Running, done, free_port, is_healthy, refused, synod};
 use crate::until;
 use rustix::process::Signal;
 use std::fs;
@@ -90,9 +90,10 @@ fn new_directories_are_created_beside_the_configuration() {
 }
 
 #[test]
-fn a_store_in_the_working_directory_opens_with_a_warning() {
+fn a_store_in_the_working_directory_is_neither_opened_nor_hidden() {
     let root = tempfile::tempdir().expect("a directory");
-    let (root, config) = (root.path(), configure(root.path(), "a"));
+    let root = root.path();
+    let config = configure(root, "a");
     let serve = || {
         let mut node = Running::start(synod(["serve"]).args(&config).current_dir(root), &root.join("log"));
         let address = node.address().expect("it serves");
@@ -103,15 +104,15 @@ fn a_store_in_the_working_directory_opens_with_a_warning() {
     let (node, address) = serve();
     assert!(write(address, "milk", "2 pints"));
     drop(node);
-    for name in ["data", "records"] {
-        fs::rename(root.join("a").join(name), root.join(name)).expect("it exists");
+
+    fs::rename(root.join("a/data"), root.join("data")).expect("it exists");
+    for command in ["serve", "init"] {
+        let line = refused(synod([command]).args(&config).current_dir(root));
+        assert!(line.contains("move the store, or write its full path"), "{line}");
+        assert!(!root.join("a/data").exists(), "a new store would hide the old one");
     }
 
+    fs::rename(root.join("data"), root.join("a/data")).expect("it exists");
     let (_node, address) = serve();
     assert_eq!(read(address, "milk").as_deref(), Some("2 pints"));
-    until("both are logged", || {
-        (tail(&root.join("log")).matches("from the working directory").count() == 2).then_some(())
-    });
-    let init = synod(["init"]).args(&config).current_dir(root).output().expect("it starts");
-    assert!(!init.status.success() && !root.join("a/data").exists(), "a new store would hide the old one");
 }

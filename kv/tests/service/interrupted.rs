@@ -141,7 +141,7 @@ fn files_other_than_leftovers_are_never_removed() {
 #[ignore = "needs strace"]
 fn a_backup_is_reported_only_after_its_directory_is_synced() {
     let (nodes, address) = Nodes::single(Engine::Raft);
-    let mut backup = synod(["backup", "--at", &address.to_string()]);
+    let mut backup = synod(["backup", "--endpoint", &address.to_string()]);
     backup.arg(nodes.config(0).with_file_name("backup"));
     // The first sync is the file's.
     let (status, trace) = traced(&backup, &["-e", "inject=fsync:error=EIO:when=2"]);

@@ -88,7 +88,7 @@ fn a_client_that_reads_no_responses_is_disconnected() {
 
 #[test]
 fn shutdown_does_not_wait_for_slow_clients() {
-    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "patience = 3600.0\n".to_string());
+    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "client_timeout = 3600.0\n".to_string());
     let address = nodes.addresses()[0];
     let mut idle = said(address, b"");
     let mut half = said(address, b"PUT /kv/milk HTTP/1.1\r\nHost: node\r\nContent-Length: 100\r\n\r\nhalf");
@@ -220,7 +220,7 @@ fn busy(address: SocketAddr) -> Client {
 /// Idle keep-alive connections and watch streams do not lock out other clients.
 #[test]
 fn a_new_request_takes_the_slot_of_an_idle_or_watching_client() {
-    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "connections = 1\npatience = 3600.0\n".to_string());
+    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "connections = 1\nclient_timeout = 3600.0\n".to_string());
     let address = nodes.addresses()[0];
     // A client gets its response just before the node marks the slot as idle, so retry.
     let let_in = || {
@@ -246,7 +246,7 @@ fn a_new_request_takes_the_slot_of_an_idle_or_watching_client() {
 /// Operators need a node's status most when it is overloaded.
 #[test]
 fn only_status_routes_are_served_while_all_slots_are_busy() {
-    let more = format!("connections = {PLACES}\npatience = 3600.0\n");
+    let more = format!("connections = {PLACES}\nclient_timeout = 3600.0\n");
     let mut nodes = Nodes::configured(Engine::Raft, 1, |_| more.clone());
     let address = nodes.addresses()[0];
     let mut all: Vec<Client> = (0..PLACES).map(|_| busy(address)).collect();
@@ -281,7 +281,7 @@ fn only_status_routes_are_served_while_all_slots_are_busy() {
 fn the_hard_open_file_limit_caps_the_connection_limit() {
     use crate::nodes::Running;
     use std::process::Command;
-    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "patience = 3600.0\n".to_string());
+    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "client_timeout = 3600.0\n".to_string());
     nodes.addresses();
     nodes.kill(0);
     let log = nodes.config(0).with_extension("err");

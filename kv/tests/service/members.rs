@@ -12,7 +12,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::thread;
 
 pub fn members(at: SocketAddr) -> Command {
-    synod(["members", "--at", &at.to_string()])
+    synod(["members", "--endpoint", &at.to_string()])
 }
 
 pub fn read(at: SocketAddr, key: &str) -> Option<String> {
@@ -299,7 +299,7 @@ fn back_up_and_restore(engine: Engine) {
     }
     let file = directory.path().join("backup");
     let backup = || {
-        let mut command = synod(["backup", "--at", &addresses[1].to_string()]);
+        let mut command = synod(["backup", "--endpoint", &addresses[1].to_string()]);
         command.arg(&file);
         command
     };

@@ -47,7 +47,7 @@ fn run(engine: Engine) {
     first.suffer(rounds);
     let before = first.contents();
     let newest = first.write_version();
-    done(synod(["backup", "--at", &first.address(first.members[0]).to_string()]).arg(&backup));
+    done(synod(["backup", "--endpoint", &first.address(first.members[0]).to_string()]).arg(&backup));
     drop(first);
 
     let mut second = Trial::start(engine, &library, Some(&backup), rounds, seed ^ 1);

@@ -273,7 +273,7 @@ impl Nodes {
     pub fn restart(&mut self, id: usize) {
         let mut command = self.command("serve", id);
         let reloading = "synod::runtime::transport::tcp::reloading=info";
-        command.env("SYNOD_LOG", format!("synod::runtime::node=trace,{reloading},synod::service=info"));
+        command.env("SYNOD_LOG", format!("synod::runtime::node=trace,{reloading},synod_kv=info"));
         if let Some(library) = &self.preload {
             fs::create_dir_all(self.working_directory(id)).expect("a directory");
             command.env("LD_PRELOAD", library).current_dir(self.working_directory(id));

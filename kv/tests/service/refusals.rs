@@ -73,8 +73,8 @@ fn a_configuration_error_names_the_key() {
         (format!("{good}engine = \"chain\"\n"), "expected one of `raft`, `abd`, `paxos`"),
         (format!("{good}[transport]\nframe_limit = 1000000\n"), "transport.frame_limit"),
         (format!("{good}connections = 0\n"), "connections"),
-        (format!("{good}patience = 0.0\n"), "patience): must be a positive"),
-        (format!("{good}client_timeout = 0.0\n"), "client_timeout (alias"),
+        (format!("{good}patience = 0.0\n"), "`connections`, `client_timeout`, "),
+        (format!("{good}client_timeout = 0.0\n"), "client_timeout: must be a positive"),
         (format!("{good}quota_bytes = 0\n"), "quota_bytes"),
         (format!("{good}history_bytes = 64\n"), "history_bytes: must be at least"),
         (format!("{good}hosts = [\"kv.example:8000\"]\n"), "application.hosts"),
@@ -88,7 +88,7 @@ fn a_configuration_error_names_the_key() {
         let line = refused(synod(["init", "--config"]).arg(&config));
         assert!(line.contains("node.toml") && line.contains(key), "{key}: {line}");
     }
-    let record = format!("{}[record]\nfolder = {config:?}\n", good.replace("\"data\"", &format!("{data:?}")));
+    let record = format!("{}[record]\ndirectory = {config:?}\n", good.replace("\"data\"", &format!("{data:?}")));
     fs::write(&config, record).expect("a file");
     assert!(synod(["init", "--config"]).arg(&config).output().expect("the program starts").status.success());
     let line = refused(synod(["serve", "--config"]).arg(&config));
@@ -96,18 +96,6 @@ fn a_configuration_error_names_the_key() {
     fs::remove_file(&config).expect("it was there");
     assert!(refused(synod(["serve", "--config"]).arg(&config)).contains("node.toml"));
 }
-
-/// The keys that the help shows under their aliases.
-const ALIASES: [(&str, &str); 8] = [
-    ("folder", "directory"),
-    ("handshake", "handshake_timeout"),
-    ("half_open", "max_handshakes"),
-    ("silence", "idle_timeout"),
-    ("stall", "write_timeout"),
-    ("authorities", "ca"),
-    ("part_bytes", "max_file_bytes"),
-    ("parts", "max_files"),
-];
 
 /// The configuration that the help shows is valid, and lists every key.
 #[test]
@@ -122,8 +110,7 @@ fn the_help_shows_a_configuration_with_every_key() {
     let mut keys = 0;
     while let Some((table, value)) = tables.pop() {
         for (key, value) in value.as_object().into_iter().flatten() {
-            let name = ALIASES.iter().find(|(old, _)| old == key).map_or(key.as_str(), |(_, alias)| alias);
-            let is_shown = file.contains(&format!("{name} = ")) || file.contains(&format!("{key}]"));
+            let is_shown = file.contains(&format!("{key} = ")) || file.contains(&format!("{key}]"));
             assert!(is_shown && !value.is_null(), "{table}.{key}");
             tables.push((key, value));
             keys += 1;
@@ -133,7 +120,7 @@ fn the_help_shows_a_configuration_with_every_key() {
 
     let mut usual = Config::new(0, config.addresses.clone());
     (usual.cluster, usual.data, usual.seed) = (config.cluster.clone(), config.data.clone(), config.seed);
-    (usual.listen, usual.record.folder) = (config.listen.clone(), config.record.folder.clone());
+    (usual.listen, usual.record.directory) = (config.listen.clone(), config.record.directory.clone());
     (usual.transport.tls, usual.application) = (config.transport.tls.clone(), config.application.clone());
     assert_eq!(config, usual, "what may be left out is as it is then");
 }

@@ -42,7 +42,7 @@ pub fn single(engine: Engine, name: &str, file: Option<&Path>) -> (Nodes, Socket
 pub fn backup_with(nodes: &Nodes, address: SocketAddr, owner: &str) -> PathBuf {
     put(address, "owner", owner);
     let file = nodes.config(0).with_file_name(owner);
-    done(synod(["backup", "--at", &address.to_string()]).arg(&file));
+    done(synod(["backup", "--endpoint", &address.to_string()]).arg(&file));
     file
 }
 

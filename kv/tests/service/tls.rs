@@ -34,9 +34,9 @@ impl Authority {
             fs::write(&path, crate::access::utf16(content)).expect("a file");
             path
         };
-        let (authorities, certificate) = (file("authorities", &trusted.0.pem()), file("certificate", &certificate));
+        let (ca, certificate) = (file("ca", &trusted.0.pem()), file("certificate", &certificate));
         let key = file("key", &key.serialize_pem());
-        format!("[transport.tls]\nauthorities = {authorities:?}\ncertificate = {certificate:?}\nkey = {key:?}\n")
+        format!("[transport.tls]\nca = {ca:?}\ncertificate = {certificate:?}\nkey = {key:?}\n")
     }
 }
 
@@ -81,7 +81,7 @@ fn a_bad_file_gives_a_one_line_error_that_names_it() {
     fs::write(directory.path().join("empty"), "").expect("a file");
     let wrong = [
         (good.replace("0.key", "absent.key"), "absent.key", "No such file"),
-        (good.replace("0.authorities", "empty"), "empty", "no items found"),
+        (good.replace("0.ca", "empty"), "empty", "no items found"),
         (good.replace("0.certificate", "1.certificate"), "1.certificate", "is not valid for node-0.test"),
         (good.replace("0.key", "1.key"), "1.key", "may not be consistent"),
         (good.replace("key = ", "kee = "), "kee", "unknown field"),

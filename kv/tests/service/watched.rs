@@ -105,7 +105,7 @@ fn a_node_logs_leader_changes_membership_changes_and_timeouts() {
     addresses[first] = nodes.resume(first);
     until("it is back", || is_healthy(addresses[first]).then_some(()));
     let third = 3 - first - second;
-    done(&mut synod(["members", "--at", &addresses[second].to_string(), "remove", &third.to_string()]));
+    done(&mut synod(["members", "--endpoint", &addresses[second].to_string(), "remove", &third.to_string()]));
     let [one, two] = [first.min(second), first.max(second)];
     nodes.tell(&[second], &format!("cluster membership is now nodes {one}, {two}"));
 

@@ -301,7 +301,7 @@ impl<A: Module, T, S> Builder<A, T, S> {
 
     /// Sets the directory for the recording. [`Builder::recorded_as`] must be called too.
     pub fn record_in(mut self, directory: impl Into<PathBuf>) -> Self {
-        self.parts.config.record.folder = Some(directory.into());
+        self.parts.config.record.directory = Some(directory.into());
         self
     }
 }
@@ -440,11 +440,11 @@ fn in_runtime() -> Result<(), Error> {
 
 /// Rejects a configuration that enables recording if the program does not support it.
 fn can_record(config: &Config, can: bool) -> Result<(), ConfigError> {
-    if can || config.record.folder.is_none() {
+    if can || config.record.directory.is_none() {
         return Ok(());
     }
     let reason = "this program does not support recording; remove the key, or call Builder::recorded_as".to_string();
-    Err(ConfigError::Invalid { file: None, line: None, key: Some("record.folder".to_string()), reason })
+    Err(ConfigError::Invalid { file: None, line: None, key: Some("record.directory".to_string()), reason })
 }
 
 /// Refuses a store of another owner.
@@ -470,7 +470,7 @@ fn begin_record<A: Module>(
     scribe: Option<Scribe<A>>,
     identity: &Identity,
 ) -> Result<Option<Tape<A>>, Error> {
-    let (Some(directory), Some(scribe)) = (&config.record.folder, scribe) else { return Ok(None) };
+    let (Some(directory), Some(scribe)) = (&config.record.directory, scribe) else { return Ok(None) };
     let begun = Tape::begin(scribe, directory, &config.record, identity);
     let named = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", directory.display()));
     begun.map(Some).map_err(|error| Error::Record(Arc::new(named(error))))

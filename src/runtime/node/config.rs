@@ -46,20 +46,6 @@
 //!
 //! [application]                   # the application's own settings; the node ignores them
 //! ```
-//!
-//! Some keys can also be written as the name of their Rust field, which is the name that serialization uses. A file
-//! must not contain both names.
-//!
-//! | key | field name |
-//! | --- | --- |
-//! | `record.directory` | `folder` |
-//! | `record.max_file_bytes` | `part_bytes` |
-//! | `record.max_files` | `parts` |
-//! | `transport.handshake_timeout` | `handshake` |
-//! | `transport.max_handshakes` | `half_open` |
-//! | `transport.idle_timeout` | `silence` |
-//! | `transport.write_timeout` | `stall` |
-//! | `transport.tls.ca` | `authorities` |
 
 mod text;
 mod validate;
@@ -232,7 +218,6 @@ impl Config {
         })?;
         config.consistent().and_then(|()| validate::none(&config, file)).map_err(|error| match error {
             ConfigError::Invalid { key, reason, .. } => {
-                let key = key.map(|key| as_written(text, key));
                 let line = key.as_deref().and_then(|key| line_of(text, key));
                 ConfigError::Invalid { file: file.map(Path::to_path_buf), line, key, reason }
             }
@@ -329,16 +314,6 @@ fn wrong(key: &str, reason: String) -> ConfigError {
 /// Returns the line number, from 1, of this offset.
 fn line(text: &str, place: usize) -> usize {
     1 + text.as_bytes().iter().take(place).filter(|byte| **byte == b'\n').count()
-}
-
-/// Returns the name under which the file has `key`, for the keys with two names that are checked after parsing.
-fn as_written(text: &str, key: String) -> String {
-    let alias = match key.as_str() {
-        "record.folder" => "record.directory",
-        "transport.tls.authorities" => "transport.tls.ca",
-        _ => return key,
-    };
-    line_of(text, alias).map_or(key, |_| alias.to_string())
 }
 
 /// Returns the line in which a key has its value.

@@ -22,10 +22,16 @@ impl Parts {
     /// Starts the first part of an incarnation, creating the directory if necessary. Never overwrites a file.
     pub fn begin(directory: &Path, settings: &Settings, head: Head) -> io::Result<Self> {
         fs::create_dir_all(directory)?;
-        let keep = settings.parts.get();
+        let keep = settings.max_files.get();
         let (file, written) = part(directory, &head)?;
-        let parts =
-            Parts { directory: directory.to_path_buf(), limit: settings.part_bytes.get(), keep, head, file, written };
+        let parts = Parts {
+            directory: directory.to_path_buf(),
+            limit: settings.max_file_bytes.get(),
+            keep,
+            head,
+            file,
+            written,
+        };
         parts.prune()?;
         Ok(parts)
     }
@@ -100,8 +106,11 @@ mod tests {
     #[test]
     fn parts_are_bounded_in_size_and_in_number() {
         let directory = tempfile::tempdir().unwrap();
-        let settings =
-            Settings { folder: None, part_bytes: NonZeroU64::new(200).unwrap(), parts: NonZeroUsize::new(3).unwrap() };
+        let settings = Settings {
+            directory: None,
+            max_file_bytes: NonZeroU64::new(200).unwrap(),
+            max_files: NonZeroUsize::new(3).unwrap(),
+        };
         fs::write(directory.path().join("node-0.life-x.part-0.ndjson"), "somebody else's").unwrap();
         let other = Parts::begin(directory.path(), &settings, head(10, 1)).unwrap();
         let mut parts = Parts::begin(directory.path(), &settings, head(0, 9)).unwrap();

@@ -9,23 +9,20 @@ use std::path::PathBuf;
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Settings {
-    /// The directory for the files, created if missing. Recording is off without it. The configuration key is
-    /// `directory` or `folder`.
-    #[serde(alias = "directory")]
-    pub folder: Option<PathBuf>,
-    /// The file size, in bytes, at which the next file is started. A batch is never split across files. The
-    /// configuration key is `max_file_bytes` or `part_bytes`.
-    #[serde(alias = "max_file_bytes")]
-    pub part_bytes: NonZeroU64,
-    /// The number of files to keep for this node, across all incarnations. The oldest are deleted. The configuration
-    /// key is `max_files` or `parts`.
-    #[serde(alias = "max_files")]
-    pub parts: NonZeroUsize,
+    /// The directory for the files, created if missing. Recording is off without it.
+    pub directory: Option<PathBuf>,
+    /// The file size, in bytes, at which the next file is started. A batch is never split across files.
+    pub max_file_bytes: NonZeroU64,
+    /// The number of files to keep for this node, across all incarnations. The oldest are deleted.
+    pub max_files: NonZeroUsize,
 }
 
 impl Default for Settings {
     fn default() -> Self {
-        let part_bytes = NonZeroU64::new(64 << 20).expect("64 MiB are more than nothing");
-        Settings { folder: None, part_bytes, parts: NonZeroUsize::new(16).expect("16 is not 0") }
+        Settings {
+            directory: None,
+            max_file_bytes: NonZeroU64::new(64 << 20).expect("64 MiB is not 0"),
+            max_files: NonZeroUsize::new(16).expect("16 is not 0"),
+        }
     }
 }

@@ -19,11 +19,11 @@ pub(super) fn tune(config: &mut Config) {
     size("transport.queue_messages", &mut transport.queue_messages, 16..=1024);
     size("transport.queue_bytes", &mut transport.queue_bytes, 32 << 10..=4 << 20);
     transport.frame_limit = transport.frame_limit.min(transport.queue_bytes / 2);
-    size("transport.max_handshakes", &mut transport.half_open, 4..=16);
-    time("transport.handshake_timeout", &mut transport.handshake, 500..=5000);
+    size("transport.max_handshakes", &mut transport.max_handshakes, 4..=16);
+    time("transport.handshake_timeout", &mut transport.handshake_timeout, 500..=5000);
     time("transport.keep_alive", &mut transport.keep_alive, 200..=1000);
-    time("transport.idle_timeout", &mut transport.silence, 1500..=5000);
-    time("transport.write_timeout", &mut transport.stall, 1000..=10_000);
+    time("transport.idle_timeout", &mut transport.idle_timeout, 1500..=5000);
+    time("transport.write_timeout", &mut transport.write_timeout, 1000..=10_000);
     time("transport.backoff", &mut transport.backoff, 10..=200);
     time("transport.backoff_limit", &mut transport.backoff_limit, 200..=2000);
 }

@@ -145,5 +145,5 @@ async fn a_recording_is_never_overwritten_or_silently_skipped() {
     };
     assert!(refused.to_string().starts_with(&format!("{}: ", directory.path().display())), "{refused}");
     let unnamed = again().record_in(directory.path()).start().await.map(drop).unwrap_err();
-    assert!(unnamed.to_string().starts_with("configuration, record.folder: "), "{unnamed}");
+    assert!(unnamed.to_string().starts_with("configuration, record.directory: "), "{unnamed}");
 }

@@ -8,9 +8,9 @@ use synod::runtime::Config;
 /// Starts a node that keeps `parts` files, each with room for a few batches.
 async fn rotating(parts: usize, kept: &Kept<u64>, directory: &Path) -> Handle<Vec<Do>, Said> {
     let mut config = Config::new(0, ["a:1", "b:1"]);
-    config.record.folder = Some(directory.to_path_buf());
-    config.record.part_bytes = NonZeroU64::new(600).unwrap();
-    config.record.parts = NonZeroUsize::new(parts).unwrap();
+    config.record.directory = Some(directory.to_path_buf());
+    config.record.max_file_bytes = NonZeroU64::new(600).unwrap();
+    config.record.max_files = NonZeroUsize::new(parts).unwrap();
     let node = Node::builder(Puppet::default()).config(config).recorded_as("puppet");
     node.transport(Wire::new()).store(kept.store()).start().await.unwrap()
 }

@@ -16,8 +16,8 @@ pub fn none(config: &Config, file: Option<&Path>) -> Result<(), ConfigError> {
     let tls = config.transport.tls.as_ref();
     let paths = [
         ("data", config.data.as_ref()),
-        ("record.folder", config.record.folder.as_ref()),
-        ("transport.tls.authorities", tls.map(|files| &files.authorities)),
+        ("record.directory", config.record.directory.as_ref()),
+        ("transport.tls.ca", tls.map(|files| &files.ca)),
         ("transport.tls.certificate", tls.map(|files| &files.certificate)),
         ("transport.tls.key", tls.map(|files| &files.key)),
     ];

@@ -72,7 +72,7 @@ where
             let names_store = shared.both_have_stores(incarnation);
             if dialled
                 && *knows_control.borrow() == Some(true)
-                && let Err(ended) = send::announce(&mut writer, shared.settings.stall).await
+                && let Err(ended) = send::announce(&mut writer, shared.settings.write_timeout).await
             {
                 return ended;
             }
@@ -87,7 +87,7 @@ where
                 Some(turn) => turn,
                 // Until its turn, nothing shows that this connection is alive. If it has died before the peer noticed
                 // it, the one-way connection never ends.
-                None => match timeout(shared.settings.stall, peer.turn.clone().lock_owned()).await {
+                None => match timeout(shared.settings.write_timeout, peer.turn.clone().lock_owned()).await {
                     Ok(turn) => turn,
                     Err(_) => return Ended::Refused(Refusal::Silent),
                 },
@@ -129,7 +129,7 @@ async fn write_messages<W>(
         // The common connection came first and holds the write lock while it lasts. The peer is waiting for this one to
         // end.
         () = peer.has_common(true), if !is_common => {
-            return match send::end(writer, shared.settings.stall).await {
+            return match send::end(writer, shared.settings.write_timeout).await {
                 Ok(()) => std::future::pending().await,
                 Err(ended) => ended,
             };

@@ -122,7 +122,7 @@ fn failed<W>(shared: &Shared<W>, peer: &Peer, target: &str, failures: u64, failu
 /// Connects to the first resolved address at which the peer responds.
 async fn connect<W>(shared: &Shared<W>, peer: &Peer, target: &str) -> Result<Connection, Failure> {
     let late = |_| Failure::from(io::Error::new(io::ErrorKind::TimedOut, "connection attempt timed out"));
-    let handshake_timeout = shared.settings.handshake;
+    let handshake_timeout = shared.settings.handshake_timeout;
     let addresses = timeout(handshake_timeout, lookup_host(target)).await.map_err(late)??;
     let mut last = io::Error::new(io::ErrorKind::NotFound, "the host name resolves to no address").into();
     for address in addresses {

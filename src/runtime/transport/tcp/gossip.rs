@@ -31,7 +31,7 @@ pub(super) async fn while_disconnected<W>(shared: &Shared<W>, peer: &Peer) {
             // One more exchange follows the admission, since the peer may wait for that news.
             let is_last = !host.needs_gossip();
             let was_connected = *peer.common.borrow() > 0;
-            let _ = timeout(shared.settings.handshake, dial(shared, known, peer)).await;
+            let _ = timeout(shared.settings.handshake_timeout, dial(shared, known, peer)).await;
             if is_last {
                 break;
             }
@@ -50,7 +50,7 @@ pub(super) async fn while_disconnected<W>(shared: &Shared<W>, peer: &Peer) {
             () = async {
                 sleep(shared.settings.keep_alive).await;
                 // Failures to reach the peer are reported by the task that dials it.
-                let _ = timeout(shared.settings.handshake, dial(shared, known, peer)).await;
+                let _ = timeout(shared.settings.handshake_timeout, dial(shared, known, peer)).await;
             } => {}
         }
     }

@@ -41,7 +41,8 @@ impl Tcp {
             introduction::send(stream, request).await?;
             introduction::receive(stream, RESPONSE_LIMIT).await
         };
-        timeout(settings.handshake, exchange).await.map_err(|_| "no response")?.map_err(|failure| match failure {
+        timeout(settings.handshake_timeout, exchange).await.map_err(|_| "no response")?.map_err(|failure| match failure
+        {
             Failure::RefusedByPeer(Refusal::Node) => "it is not a replica that can assign IDs".to_string(),
             failure => failure.to_string(),
         })

@@ -30,7 +30,7 @@ const BREATH: Tunable<Duration> = Tunable::new(
 /// Accepts connections until the transport stops. The port is released before the inbox is dropped, which is how the
 /// node learns that it is free.
 pub(super) async fn accept<W: DeserializeOwned + Send + 'static>(shared: Arc<Shared<W>>, mut listener: TcpListener) {
-    let half_open = Arc::new(HalfOpen::new(shared.settings.half_open));
+    let half_open = Arc::new(HalfOpen::new(shared.settings.max_handshakes));
     loop {
         match listener.accept().await {
             Ok((stream, address)) => {
@@ -66,7 +66,7 @@ async fn greet<W>(shared: &Shared<W>, stream: TcpStream, address: SocketAddr, ha
     let (pass, crowded) = half_open.enter();
     let met = tokio::select! {
         biased;
-        met = timeout(shared.settings.handshake, meet(shared, stream)) => {
+        met = timeout(shared.settings.handshake_timeout, meet(shared, stream)) => {
             met.unwrap_or(Err(Failure::Refused(Refusal::Slow)))
         }
         () = crowded.cancelled() => Err(Failure::Refused(Refusal::Crowded)),

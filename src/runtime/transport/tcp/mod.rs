@@ -24,7 +24,7 @@
 //! **Rejected connections** are counted in [`Counters`]. A connection is rejected if the remote side belongs to another
 //! cluster, uses another protocol, expects another node, is not a peer, is a stale incarnation, stays silent, or sends
 //! data that cannot be decoded. A connection uses no more memory than the largest message. There are at most
-//! [`Settings::half_open`] incoming handshakes, and two connections per peer.
+//! [`Settings::max_handshakes`] incoming handshakes, and two connections per peer.
 //!
 //! A node that is given its [storage ID](Tcp::with_store) is rejected by its peers if its storage is later replaced or
 //! rolled back. Such nodes can also [exchange their views of the membership](PeerRegistry::membership) while they are
@@ -242,9 +242,9 @@ impl Tcp {
 /// Returns the connection security that the settings select.
 fn protection(settings: &Settings, identity: &Identity) -> Result<Protection, Error> {
     #[cfg(feature = "nodes-tls")]
-    if let Some(TlsFiles { authorities, certificate, key }) = settings.tls.clone() {
-        let (files, identity) = (vec![authorities.clone(), certificate.clone(), key.clone()], identity.clone());
-        let load = move || tls::Tls::load(&authorities, &certificate, &key)?.secure(&identity);
+    if let Some(TlsFiles { ca, certificate, key }) = settings.tls.clone() {
+        let (files, identity) = (vec![ca.clone(), certificate.clone(), key.clone()], identity.clone());
+        let load = move || tls::Tls::load(&ca, &certificate, &key)?.secure(&identity);
         return Ok(Protection::Tls(tls::Reloading::start(files, load)?));
     }
     let _ = (settings, identity);

@@ -32,7 +32,7 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
     let mut frames = Frames::new(shared.settings.frame_limit.max(control::LIMIT_MIN));
     let mut fragments = Vec::new();
     let mut is_first = knows_control.borrow().is_none();
-    let silence = shared.settings.silence;
+    let silence = shared.settings.idle_timeout;
     let mut idle_timeout = pin!(sleep(silence));
     let mark = |mark| {
         let before = if shared.is_reported.load(Relaxed) { peer.line.received.messages() } else { 0 };
@@ -127,7 +127,7 @@ fn refuse_frame(reason: Refusal) -> Ended {
 pub(super) async fn signs(settings: &Settings, mut reader: impl AsyncRead + Unpin) -> Ended {
     let mut signs = [0; 64];
     loop {
-        match timeout(settings.silence, reader.read(&mut signs)).await {
+        match timeout(settings.idle_timeout, reader.read(&mut signs)).await {
             Err(_) => return Ended::Refused(Refusal::Silent),
             Ok(Err(error)) => return Ended::Broken(error),
             Ok(Ok(0)) => return Ended::Closed,

@@ -72,20 +72,20 @@ pub(super) async fn messages(
         writer = back;
         if let Some(Cut { rest, taken }) = cut {
             flight.messages = taken.messages;
-            if let Err(ended) = write(writer.waiting(), &rest, settings.stall).await {
+            if let Err(ended) = write(writer.waiting(), &rest, settings.write_timeout).await {
                 return Some(ended);
             }
             peer.line.sent.add(std::mem::take(&mut flight.messages), taken.bytes);
         }
         if is_last {
             flight.is_broken = false;
-            return end(writer, settings.stall).await.err();
+            return end(writer, settings.write_timeout).await.err();
         }
         buffer.clear();
         let taken = peer.queue.take(&mut buffer);
         flight.messages = taken.messages;
         buffer.extend_from_slice(&sign);
-        if let Err(ended) = write(writer.waiting(), &buffer, settings.stall).await {
+        if let Err(ended) = write(writer.waiting(), &buffer, settings.write_timeout).await {
             return Some(ended);
         }
         peer.line.sent.add(std::mem::take(&mut flight.messages), taken.bytes);
@@ -96,10 +96,10 @@ pub(super) async fn messages(
 }
 
 /// Shows the accepting node that this one knows control frames too.
-pub(super) async fn announce(writer: &mut Writer, stall: Duration) -> Result<(), Ended> {
+pub(super) async fn announce(writer: &mut Writer, write_timeout: Duration) -> Result<(), Ended> {
     let mut frame = Vec::new();
     Control::Query(0).write(&mut frame);
-    write(writer.waiting(), &frame, stall).await
+    write(writer.waiting(), &frame, write_timeout).await
 }
 
 /// Sends keepalives, even while the node is not reading.
@@ -107,7 +107,7 @@ pub(super) async fn signs(settings: &Settings, writer: &mut (dyn AsyncWrite + Se
     let mut beat = beat(settings);
     loop {
         beat.tick().await;
-        if let Err(ended) = write(writer, &SIGN_OF_LIFE, settings.stall).await {
+        if let Err(ended) = write(writer, &SIGN_OF_LIFE, settings.write_timeout).await {
             return ended;
         }
     }
@@ -132,20 +132,24 @@ fn lend(peer: &Peer, writer: Writer) -> Option<Writer> {
     }
 }
 
-/// Writes all of `bytes`. Fails if the remote side accepts nothing for `stall`.
-async fn write(writer: &mut (dyn AsyncWrite + Send + Unpin), mut bytes: &[u8], stall: Duration) -> Result<(), Ended> {
+/// Writes all of `bytes`. Fails if the remote side accepts nothing for `write_timeout`.
+async fn write(
+    writer: &mut (dyn AsyncWrite + Send + Unpin),
+    mut bytes: &[u8],
+    write_timeout: Duration,
+) -> Result<(), Ended> {
     let stalled = |_| Ended::Refused(Refusal::Stalled);
     while !bytes.is_empty() {
-        match timeout(stall, writer.write(bytes)).await.map_err(stalled)?? {
+        match timeout(write_timeout, writer.write(bytes)).await.map_err(stalled)?? {
             0 => return Err(Ended::Closed),
             written => bytes = &bytes[written..],
         }
     }
-    Ok(timeout(stall, writer.flush()).await.map_err(stalled)??)
+    Ok(timeout(write_timeout, writer.flush()).await.map_err(stalled)??)
 }
 
 /// Shuts down the write side.
-pub(super) async fn end(mut writer: Writer, stall: Duration) -> Result<(), Ended> {
+pub(super) async fn end(mut writer: Writer, write_timeout: Duration) -> Result<(), Ended> {
     let stalled = |_| Ended::Refused(Refusal::Stalled);
-    Ok(timeout(stall, writer.waiting().shutdown()).await.map_err(stalled)??)
+    Ok(timeout(write_timeout, writer.waiting().shutdown()).await.map_err(stalled)??)
 }

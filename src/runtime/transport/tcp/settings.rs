@@ -20,25 +20,20 @@ pub struct Settings {
     /// The maximum number of bytes queued for a peer. Beyond it, the oldest message is dropped. A node also stops
     /// reading from a peer while this many bytes from it are unhandled. The default is 16 MiB.
     pub queue_bytes: usize,
-    /// The timeout for establishing a connection, including the handshake. The default is 5 s. The configuration key is
-    /// `handshake_timeout` or `handshake`.
-    #[serde(with = "milliseconds", alias = "handshake_timeout")]
-    pub handshake: Duration,
-    /// The maximum number of concurrent incoming handshakes. Beyond it, the oldest is aborted. The default is 64. The
-    /// configuration key is `max_handshakes` or `half_open`.
-    #[serde(alias = "max_handshakes")]
-    pub half_open: usize,
+    /// The timeout for establishing a connection, including the handshake. The default is 5 s.
+    #[serde(with = "milliseconds")]
+    pub handshake_timeout: Duration,
+    /// The maximum number of concurrent incoming handshakes. Beyond it, the oldest is aborted. The default is 64.
+    pub max_handshakes: usize,
     /// The interval between keepalives. The default is 1 s.
     #[serde(with = "milliseconds")]
     pub keep_alive: Duration,
-    /// The idle timeout: a connection is closed if nothing is received for this long. It must exceed `keep_alive`. The
-    /// default is 5 s. The configuration key is `idle_timeout` or `silence`.
-    #[serde(with = "milliseconds", alias = "idle_timeout")]
-    pub silence: Duration,
-    /// The write timeout: a connection is closed if the peer reads nothing for this long. The default is 10 s. The
-    /// configuration key is `write_timeout` or `stall`.
-    #[serde(with = "milliseconds", alias = "write_timeout")]
-    pub stall: Duration,
+    /// A connection is closed if nothing is received for this long. It must exceed `keep_alive`. The default is 5 s.
+    #[serde(with = "milliseconds")]
+    pub idle_timeout: Duration,
+    /// A connection is closed if the peer reads nothing for this long. The default is 10 s.
+    #[serde(with = "milliseconds")]
+    pub write_timeout: Duration,
     /// The first delay before reconnecting, which doubles with each attempt. The default is 50 ms.
     #[serde(with = "milliseconds")]
     pub backoff: Duration,
@@ -56,9 +51,8 @@ pub struct Settings {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TlsFiles {
-    /// The cluster's CA certificates. The configuration key is `ca` or `authorities`.
-    #[serde(alias = "ca")]
-    pub authorities: PathBuf,
+    /// The cluster's CA certificates.
+    pub ca: PathBuf,
     /// The node's certificate, followed by any intermediate certificates.
     pub certificate: PathBuf,
     /// The private key of the node's certificate.
@@ -71,11 +65,11 @@ impl Default for Settings {
             frame_limit: 4 << 20,
             queue_messages: 16_384,
             queue_bytes: 16 << 20,
-            handshake: Duration::from_secs(5),
-            half_open: 64,
+            handshake_timeout: Duration::from_secs(5),
+            max_handshakes: 64,
             keep_alive: Duration::from_secs(1),
-            silence: Duration::from_secs(5),
-            stall: Duration::from_secs(10),
+            idle_timeout: Duration::from_secs(5),
+            write_timeout: Duration::from_secs(10),
             backoff: Duration::from_millis(50),
             backoff_limit: Duration::from_secs(2),
             tls: None,
@@ -95,23 +89,23 @@ impl Settings {
 
     /// Returns the first rule that the settings break, and the values that break it.
     pub(in crate::runtime) fn violation(&self) -> Option<(&'static str, String)> {
-        let Settings { frame_limit, queue_bytes, keep_alive, silence, backoff, backoff_limit, .. } = *self;
+        let Settings { frame_limit, queue_bytes, keep_alive, idle_timeout, backoff, backoff_limit, .. } = *self;
         let (rule, found) = if frame_limit == 0 || u32::try_from(frame_limit).is_err() {
             ("frame_limit must be between 1 and 4,294,967,295", frame_limit.to_string())
         } else if self.queue_messages == 0 {
             ("queue_messages must be at least 1", "0".into())
         } else if queue_bytes < frame_limit.saturating_add(HEADER) {
             ("queue_bytes must be at least frame_limit + 4", format!("{queue_bytes} and {frame_limit}"))
-        } else if self.handshake.is_zero() {
-            ("handshake_timeout (handshake) must be greater than 0", "0".into())
-        } else if self.half_open == 0 {
-            ("max_handshakes (half_open) must be at least 1", "0".into())
+        } else if self.handshake_timeout.is_zero() {
+            ("handshake_timeout must be greater than 0", "0".into())
+        } else if self.max_handshakes == 0 {
+            ("max_handshakes must be at least 1", "0".into())
         } else if keep_alive.is_zero() {
             ("keep_alive must be greater than 0", "0".into())
-        } else if silence <= keep_alive {
-            ("idle_timeout (silence) must be longer than keep_alive", format!("{silence:?} and {keep_alive:?}"))
-        } else if self.stall.is_zero() {
-            ("write_timeout (stall) must be greater than 0", "0".into())
+        } else if idle_timeout <= keep_alive {
+            ("idle_timeout must be longer than keep_alive", format!("{idle_timeout:?} and {keep_alive:?}"))
+        } else if self.write_timeout.is_zero() {
+            ("write_timeout must be greater than 0", "0".into())
         } else if backoff.is_zero() {
             ("backoff must be greater than 0", "0".into())
         } else if backoff_limit < backoff {
