@@ -15,7 +15,7 @@ use super::{
     SUSPENDED, Standing, VALUE_MAX,
 };
 use super::{clock, lag, readers, versions};
-use crate::members::{self, Change, Changes, KEY, Members, changes_in, has_founded_at_this_level};
+use crate::members::{self, Change, Changes, KEY, Members, changes_in};
 use std::marker::PhantomData;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
@@ -71,7 +71,6 @@ pub struct Log<A: Consensus> {
     is_current: Arc<AtomicBool>,
     room: Arc<Semaphore>,
     timeout: Duration,
-    started: Instant,
 }
 
 /// The error before the node's first step.
@@ -79,9 +78,6 @@ const STARTING: &str = "the node has just started";
 
 /// The error for a read that has timed out.
 const LATE: &str = "timed out waiting for the leader";
-
-/// How long a node waits after startup for its peers to announce their feature levels.
-const SETTLING: Duration = Duration::from_secs(5);
 
 /// How long a running node may take to connect, with the transport's default backoff.
 const RECONNECTION: Duration = Duration::from_secs(3);
@@ -126,8 +122,7 @@ impl<A: Consensus> Backend for Log<A> {
             let (members, requests) = (members.clone(), requests.clone());
             tokio::spawn(MembershipTask { node, standing, reach, members, requests }.work());
         }
-        let is_initial = has_founded_at_this_level(&members);
-        tokio::spawn(readers::say(node.clone(), standing.clone(), requests.clone(), is_initial));
+        tokio::spawn(readers::announce(node.clone(), standing.clone(), requests.clone()));
         let is_current = Arc::new(AtomicBool::new(false));
         tokio::spawn(lag::probe(node.clone(), standing.clone(), requests.clone(), timeout, is_current.clone()));
         let countdowns = members.directory().join(clock::FILE);
@@ -145,7 +140,6 @@ impl<A: Consensus> Backend for Log<A> {
             is_current,
             room,
             timeout,
-            started: Instant::now(),
         }
     }
 
@@ -169,11 +163,7 @@ impl<A: Consensus> Backend for Log<A> {
     }
 
     async fn act(self: &Arc<Self>, action: Action) -> Result<Reply, Failure> {
-        let deadline = Instant::now() + self.timeout;
-        if !action.is_known_everywhere() && !action.changes_nothing() {
-            self.all_can_read(deadline).await?;
-        }
-        self.have_done(action, deadline).await
+        self.have_done(action, Instant::now() + self.timeout).await
     }
 
     fn members(&self) -> &Members {
@@ -304,29 +294,6 @@ impl<A: Consensus> Log<A> {
                 Err(node::Error::Suspended(_)) => return Err(SUSPENDED),
                 // The outcome is unknown if a snapshot covers the command, or if the node has stopped.
                 Ok(_) | Err(_) => return Err(late),
-            }
-        }
-    }
-
-    /// Waits until all voters can decode the entries that older builds lack. In an upgraded cluster, it waits only
-    /// while the nodes may have just started.
-    async fn all_can_read(&self, deadline: Instant) -> Result<(), Failure> {
-        unhindered(|| self.obstacle(), deadline).await.map_err(Failure::NothingDone)?;
-        loop {
-            let read = |now: &Replicated| (now.unconfirmed(), now.readers.is_initial);
-            let (mut missing, is_initial) = self.standing.borrow().replicated.as_ref().map(read).unwrap_or_default();
-            missing.remove(self.reach.own());
-            if missing.is_empty() {
-                return Ok(());
-            }
-            let mut until = deadline.min(self.started + SETTLING);
-            if is_initial || has_founded_at_this_level(&self.members) {
-                (missing, until) = (missing.intersection(self.reach.all()), deadline);
-            }
-            match missing.iter().next() {
-                None => return Ok(()),
-                Some(node) if Instant::now() >= until => return Err(Failure::Unready(node.into())),
-                Some(_) => sleep(LOOK_AGAIN).await,
             }
         }
     }

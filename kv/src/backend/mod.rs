@@ -18,7 +18,6 @@ pub use membership::is_gone;
 pub use versions::first_version;
 
 use super::members::{Change, Members};
-use readers::Readers;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::fmt::{self, Display, Formatter};
@@ -206,21 +205,10 @@ pub struct Replicated {
     pub leads: bool,
     /// The store after the applied entries.
     pub machine: Keyspace,
-    /// The nodes that are known to read all that this version writes.
-    pub readers: Readers,
+    /// The nodes that need not [announce](readers) their feature level any more.
+    pub announced: ProcessSet,
     /// On a Raft leader, the match index of each follower.
     pub matched: Vec<(Id, u64)>,
-}
-
-impl Replicated {
-    /// The voters that may be unable to decode the entries that older builds lack.
-    pub fn unconfirmed(&self) -> ProcessSet {
-        match self.machine.is_extended() {
-            // Once the log has such an entry, no node can go on without decoding it.
-            true => ProcessSet::new(),
-            false => self.configuration.voters().difference(self.readers.confirmed),
-        }
-    }
 }
 
 impl Standing {
@@ -261,8 +249,6 @@ pub enum Failure {
     Impossible(&'static str),
     /// The request is invalid.
     Senseless(String),
-    /// The request had no effect, because the node with this ID has not confirmed support for it.
-    Unready(usize),
 }
 
 /// The error of a node whose peers have recorded another storage ID, or a later position of its storage.

@@ -1,7 +1,6 @@
 //! Log replication with [Multi-Paxos](synod::consensus::multi_paxos), using majority quorums.
 
 use super::log::Consensus;
-use super::readers::Readers;
 use super::{Engine, Replicated, Standing};
 use synod::consensus::multi_paxos::{Role, State};
 use synod::runtime::node::RoundRules;
@@ -39,8 +38,8 @@ impl Consensus for PaxosServer {
                 is_committed: true,
                 leads,
                 machine: state.machine.clone(),
-                // Every version that has this engine reads all actions.
-                readers: Readers { confirmed: state.members.members(), is_initial: true },
+                // No release waits for an announcement under this engine.
+                announced: state.members.members(),
                 matched: Vec::new(),
             }),
         }

@@ -44,7 +44,7 @@ impl Consensus for KeyspaceServer {
                 is_committed: state.configurations.index() <= state.commit,
                 leads: state.is_leader() && state.durable.log.term_at(state.commit) == Some(state.term()),
                 machine: state.machine.clone(),
-                readers: readers::readers(&state.clients),
+                announced: readers::announced(&state.clients),
                 matched: match &state.role {
                     Role::Leader { followers, .. } => followers.iter().map(|(id, it)| (*id, it.matched)).collect(),
                     _ => Vec::new(),

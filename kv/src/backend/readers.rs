@@ -1,16 +1,12 @@
-//! Feature negotiation for rolling upgrades: tracks which nodes can decode the newer entry types. Such an entry must
-//! not be proposed until every node supports it, because a node stops at an entry that it cannot decode.
+//! Announces that this node reads transactions, leases and idempotency keys. A node of 0.1.1 refuses those requests
+//! until the voters have announced that. This build waits for no announcement, because all its peers read them.
 //!
-//! Each node announces its support once, in a form that every release understands and retains. It opens a Raft client
-//! session and proposes a no-op command whose serial number encodes the node's ID and feature level.
-//!
-//! A cluster that was bootstrapped at this level has no older nodes, so it does not wait for a founder that is absent.
-//!
-//! This form stays for level 1. A new kind of entry waits for a [`Feature`](synod::runtime::host::Feature) instead.
+//! A node announces once. It opens a Raft client session, and proposes a no-op command whose serial number encodes its
+//! ID and feature level. A new kind of entry waits for a [`Feature`](synod::runtime::host::Feature) instead.
 
 use super::Standing;
 use super::quorum::LOOK_AGAIN;
-use crate::members::{KEY, LEVEL};
+use crate::members::KEY;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use synod::consensus::raft::{Clients, Indication, Request};
@@ -22,69 +18,45 @@ use synod::stateright::actor::Id;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-/// What a node announces. Only this type reads or writes the serial number that carries it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Announcement {
-    node: usize,
-    /// The node's feature level. It is 0 for the serial number of an ordinary command.
-    level: u64,
-    /// Whether the cluster was bootstrapped at that level.
-    is_initial: bool,
+/// The feature level of every release since 8e0ae24. The serial number of an ordinary command has level 0.
+const LEVEL: u64 = 1;
+
+/// The number of low bits of a serial number that hold the ID. The feature level is above them.
+const ID_BITS: u32 = 32;
+
+/// The bit which says that the cluster has no node below that level, so that 0.1.1 does not wait for an absent voter.
+const NO_OLDER_NODES: u64 = 1 << 63;
+
+/// Returns the serial number with which `node` announces its level.
+fn serial_of(node: Id) -> u64 {
+    NO_OLDER_NODES | LEVEL << ID_BITS | usize::from(node) as u64
 }
 
-impl Announcement {
-    /// The number of low bits that hold the ID. The feature level is above them.
-    const ID_BITS: u32 = 32;
-
-    const INITIAL: u64 = 1 << 63;
-
-    fn from_serial(serial: u64) -> Self {
-        Announcement {
-            node: serial as u32 as usize,
-            level: (serial & !Self::INITIAL) >> Self::ID_BITS,
-            is_initial: serial & Self::INITIAL != 0,
-        }
-    }
-
-    fn to_serial(self) -> u64 {
-        let initial = if self.is_initial { Self::INITIAL } else { 0 };
-        initial | self.level << Self::ID_BITS | self.node as u64
-    }
+/// Returns the node that has announced its level with this serial number, if it is an announcement.
+fn announcer(serial: u64) -> Option<Id> {
+    let node = serial as u32 as usize;
+    ((serial & !NO_OLDER_NODES) >> ID_BITS >= LEVEL && node < ProcessSet::LIMIT).then(|| Id::from(node))
 }
 
-/// What the nodes have announced about this build's feature level.
-#[derive(Clone, Copy, Debug)]
-pub struct Readers {
-    /// The nodes that support it.
-    pub confirmed: ProcessSet,
-    /// Whether the cluster was bootstrapped at this level, so that it has no older nodes to wait for.
-    pub is_initial: bool,
-}
-
-/// Collects the announcements.
-pub fn readers(clients: &Clients<Reply>) -> Readers {
-    let all = || clients.iter().map(|(_, client)| Announcement::from_serial(client.serial));
-    let current = || all().filter(|announcement| announcement.level >= LEVEL);
-    let ids = current().map(|announcement| announcement.node).filter(|id| *id < ProcessSet::LIMIT);
-    let is_initial = current().any(|announcement| announcement.is_initial);
-    Readers { confirmed: ids.map(Id::from).collect(), is_initial }
+/// Returns the nodes that have announced their level.
+pub fn announced(clients: &Clients<Reply>) -> ProcessSet {
+    clients.iter().filter_map(|(_, client)| announcer(client.serial)).collect()
 }
 
 /// Announces this node's level as soon as it is in the cluster, unless that was done before.
-pub async fn say(
+pub async fn announce(
     node: Handle<Request<Action>, Indication<Reply>>,
     mut standing: watch::Receiver<Standing>,
     requests: Arc<AtomicU64>,
-    is_initial: bool,
 ) {
     let own = Id::from(node.status().id);
-    let serial = Announcement { node: own.into(), level: LEVEL, is_initial }.to_serial();
+    let serial = serial_of(own);
     let is_in = |standing: &Standing| {
         let replicated = standing.replicated.as_ref();
         standing.leader.is_some() && replicated.is_some_and(|now| now.configuration.members().contains(own))
     };
     while let Ok(there) = standing.wait_for(is_in).await.map(|now| now.replicated.clone()) {
-        if there.is_none_or(|there| there.readers.confirmed.contains(own)) {
+        if there.is_none_or(|there| there.announced.contains(own)) {
             return;
         }
         match node.call(Request::Open { number: requests.fetch_add(1, Relaxed) }, Request::is_answered_by).await {
@@ -104,17 +76,13 @@ pub async fn say(
 
 #[cfg(test)]
 mod tests {
-    use super::Announcement;
+    use super::*;
 
     #[test]
     fn an_announcement_keeps_its_serial_number() {
-        for (serial, announcement) in [
-            (0x0000_0001_0000_0002, Announcement { node: 2, level: 1, is_initial: false }),
-            (0x8000_0001_0000_003f, Announcement { node: 63, level: 1, is_initial: true }),
-            (7, Announcement { node: 7, level: 0, is_initial: false }),
-        ] {
-            assert_eq!(announcement.to_serial(), serial);
-            assert_eq!(Announcement::from_serial(serial), announcement);
-        }
+        assert_eq!(serial_of(Id::from(63)), 0x8000_0001_0000_003f);
+        assert_eq!(announcer(0x8000_0001_0000_003f), Some(Id::from(63)));
+        assert_eq!(announcer(0x0000_0001_0000_0002), Some(Id::from(2)));
+        assert_eq!(announcer(7), None);
     }
 }

@@ -10,13 +10,6 @@ pub fn refused(failure: Failure) -> Refused {
         Failure::NothingDone(why) => refuse(StatusCode::SERVICE_UNAVAILABLE, &format!("{why}; nothing was done")),
         Failure::Impossible(why) => refuse(StatusCode::NOT_IMPLEMENTED, why),
         Failure::Senseless(why) => refuse(StatusCode::CONFLICT, &why),
-        Failure::Unready(node) => refuse(
-            StatusCode::SERVICE_UNAVAILABLE,
-            &format!(
-                "node {node} has not confirmed support for this request type: start it with this version of the \
-                 server; nothing was done"
-            ),
-        ),
         Failure::Unknown => refuse(
             StatusCode::GATEWAY_TIMEOUT,
             "timed out waiting for a majority; the request may or may not take effect",

@@ -11,16 +11,9 @@ use crate::refusal;
 use std::path::Path;
 use synod::runtime::host::FILE;
 
-/// The feature level of this build: which log entries it can decode. Later kinds of entry are features of the host.
-pub const LEVEL: u64 = 1;
-
-/// The field of the record that holds the feature level of the build that initialized the node.
-const INITIAL_LEVEL: &str = "initial_level";
-
 /// Creates the record of new storage in `directory`. A joining node passes the `changes` that the cluster has reported.
 pub fn create(directory: &Path, settings: &Settings, founders: usize, changes: Changes) -> Result<Members, Refusal> {
     let members = Members::new(&directory.join(FILE), settings.owner(), founders, &settings.node.addresses, changes);
-    members.set(INITIAL_LEVEL, LEVEL);
     members.save().map(|()| members).map_err(refusal)
 }
 
@@ -42,11 +35,6 @@ pub fn open(settings: &Settings) -> Result<Members, Refusal> {
     }
     members.configure(configured);
     members.save().map(|()| members).map_err(refusal)
-}
-
-/// Returns whether this node bootstrapped the cluster at this build's feature level.
-pub fn has_founded_at_this_level(members: &Members) -> bool {
-    members.id() < members.founders() && members.get(INITIAL_LEVEL).is_some_and(|level: u64| level >= LEVEL)
 }
 
 /// Returns the IDs of the nodes that have an address.

@@ -1,7 +1,7 @@
-//! Idempotent retries, and feature negotiation for requests that earlier versions do not support.
+//! Idempotent retries.
 
 use crate::http::{Answer, Client, Headers, ask};
-use crate::nodes::{Engine, Nodes, is_healthy};
+use crate::nodes::{Engine, Nodes};
 use crate::until;
 use std::thread;
 use synod::service::key_value::keyspace::ANSWERS;
@@ -89,29 +89,4 @@ fn abd_supports_only_single_key_requests() {
         assert_eq!((answer.status, text.lines().count()), (501, 1), "{method} {path}: {text}");
         assert!(text.contains("the engine raft"), "{method} {path}: {text}");
     }
-}
-
-/// A node of an earlier version could not decode the entry, and would stop at it.
-#[test]
-fn new_request_types_wait_until_all_nodes_confirm_support() {
-    let mut nodes = Nodes::found(Engine::Raft, 3);
-    for id in 0..2 {
-        // Older builds do not record their feature level, or a checksum.
-        let file = nodes.data(id).join("synod.members");
-        let text = std::fs::read_to_string(&file).expect("it was written");
-        std::fs::write(file, text.replace("initial_level", "unknown").replace("checksum", "other")).expect("a file");
-        nodes.restart(id);
-    }
-    let [first, second] = [0, 1].map(|id| nodes.address(id));
-    until("two of three are enough", || is_healthy(first).then_some(()));
-    let lease = |address| ask(address, "POST", "/leases", &[], "{\"seconds\": 60}");
-    let refused = lease(first);
-    let why = "node 2 has not confirmed support for this request type: \
-               start it with this version of the server; nothing was done\n";
-    assert_eq!((refused.status, refused.text().as_str()), (503, why));
-    assert_eq!(ask(second, "PUT", "/kv/milk", &[], "1").status, 200, "what all can read goes on");
-    nodes.restart(2);
-    until("it says so", || (lease(second).status == 200).then_some(()));
-    nodes.kill(2);
-    until("two are enough again", || (lease(first).status == 200).then_some(()));
 }

@@ -189,12 +189,6 @@ impl Action {
             _ => false,
         }
     }
-
-    /// Returns `true` if every version of Synod can deserialize the action. Any other action must not be proposed while
-    /// a node runs an earlier version.
-    pub fn is_known_everywhere(&self) -> bool {
-        matches!(self, Action::Get { .. } | Action::Put { .. } | Action::Delete { .. })
-    }
 }
 
 impl From<Command> for Action {

@@ -154,12 +154,6 @@ impl Keyspace {
         self.leases.get(number)
     }
 
-    /// Returns `true` if an action has been applied that older releases cannot decode. Those releases cannot read the
-    /// store either.
-    pub fn is_extended(&self) -> bool {
-        self.is_extended
-    }
-
     fn write(&mut self, key: &Key, value: Option<&Bytes>, condition: Condition) -> Reply {
         let version = self.map.get(key).map(|held| held.version);
         if !condition.is_met(version) {
