@@ -8,9 +8,9 @@ export MALLOC_CONF=thp:always,metadata_thp:always
 # Many tests provoke panics, whose backtraces would bury the message of a failure.
 export RUST_BACKTRACE=0
 
-# Programs and clusters of this commit must keep working. It kept the interfaces of the earlier releases.
+# Clusters of this commit must roll to the checkout, and back.
 # shellcheck disable=SC2034 # Both scripts use it.
-last_release=d3515266
+last_release=11b429ca
 
 target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
 scratch=$(mktemp -d)
