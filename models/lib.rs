@@ -37,10 +37,6 @@ pub use synod_models_transaction as transaction;
 pub use synod_testkit::*;
 pub use topics::{TOPICS, topic};
 
-/// The former names of systems and mutants, in the format of `synod_tool::Tool::former_names`. Scripts and links use
-/// them, so removing one is a break.
-pub const FORMER_NAMES: &str = include_str!("former.tsv");
-
 /// Returns every algorithm, grouped by family, in the order of the library's documentation.
 pub fn algorithms() -> Vec<Algorithm> {
     let families = [

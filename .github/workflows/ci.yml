@@ -17,8 +17,6 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0 # The checks compare with the last release.
       - run: rustup default 1.95 # Each release of clippy adds lints.
       - run: .ci/run
 
@@ -60,7 +58,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0
+          fetch-depth: 0 # The rolling upgrade builds the last release.
       - run: rustup default 1.95
       - run: .ci/long ${{ matrix.part }}
 

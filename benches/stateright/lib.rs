@@ -93,8 +93,8 @@ where
     let Explorer::Engine { declared, threads } = explorer else {
         return with_stateright(model, Some(depth), explorer);
     };
-    // Synod's checker expands the states at its depth limit; stateright does not.
-    let mut check = check(&model).max_depth(depth - 1).threads(threads);
+    // stateright's depth counts states, and it does not expand those at the limit.
+    let mut check = check(&model).max_steps(depth - 2).threads(threads);
     for property in properties.into_iter().filter(|_| declared) {
         check = check.reads(property, Reads::Processes);
     }

@@ -113,10 +113,3 @@ fn usage_errors_are_one_line_with_the_reason() {
     );
     assert!(!refusal("synod check --threads 1\u{1b}[31m\n2").contains(['\n', '\u{1b}']));
 }
-
-#[test]
-fn former_names_select_the_renamed_systems() {
-    let (exit, text, _) = Output::of(|out| tool().run_with(["check", "raft/two_some_day", "--max-states", "1"], out));
-    assert_eq!(exit, Exit::Incomplete);
-    assert!(text.contains("raft/two_servers_liveness"), "{text}");
-}

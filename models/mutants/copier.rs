@@ -43,10 +43,9 @@ pub fn copy(module: &Path, to: &Path, rewrite: impl Fn(&Path, &str) -> Option<St
     stale.into_iter().try_for_each(fs::remove_file)
 }
 
-/// Rewrites library source to refer to the library by its crate name. Former names would refer to the original.
+/// Rewrites library source to refer to the library by its crate name.
 pub fn algorithm(text: &str, copied: &[Copied]) -> String {
-    let text = text.replace("pub use crate::compat::", "#[cfg(any())] use crate::compat::");
-    redirect(&text, "crate", copied).replace("crate::", "::synod::")
+    redirect(text, "crate", copied).replace("crate::", "::synod::")
 }
 
 /// Rewrites the source of systems to use the copies, and omits their tests and the registration of the specification.
@@ -62,9 +61,8 @@ fn redirect(text: &str, root: &str, copied: &[Copied]) -> String {
 }
 
 #[test]
-fn copies_refer_to_each_other_and_omit_former_names_and_the_specification() {
+fn copies_refer_to_each_other_and_omit_the_specification() {
     let copied = [("link::flood".to_string(), "copy".to_string())];
-    assert!(algorithm("pub use crate::compat::flood::*;", &copied).starts_with("#[cfg(any())] use "));
     let text = "use synod::link::flood::Flood;\n        .conformance(\"Flood.tla\", suite)\n        .cases(all)\n";
     assert_eq!(systems(text, &copied), "use copy::Flood;\n        .cases(all)\n");
 }

@@ -22,7 +22,7 @@ use synod_models::{Algorithm, Case, Mutant, Wrong};
 
 /// The copies of the algorithms and their systems. The mutants that tests run on real nodes are exported from here,
 /// together with their refinement mappings.
-#[allow(missing_docs, unused, deprecated, private_bounds, clippy::all)]
+#[allow(missing_docs, unused, private_bounds, clippy::all)]
 pub mod wrong {
     use super::Variant;
     include!(concat!(env!("OUT_DIR"), "/wrong/wrong.rs"));

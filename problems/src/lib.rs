@@ -20,7 +20,6 @@
 pub mod assignments;
 pub mod broadcast;
 pub mod commit;
-mod compat;
 pub mod consensus;
 pub mod nodes;
 pub mod register;

@@ -60,8 +60,6 @@ use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
 
-pub use crate::compat::consensus_broadcast::*;
-
 /// The total order layer for payloads `P`: `Stack::new(ConsensusBroadcast::new(n), Both::new(broadcast,
 /// Many::new(consensus).forgetting()))`.
 #[derive(Clone, Debug)]

@@ -50,8 +50,6 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
-pub use crate::compat::lamport_broadcast::*;
-
 /// A process that broadcasts payloads `P` in total order.
 ///
 /// Two processes broadcast at the same time, and everyone delivers the two messages in the same order:

@@ -76,7 +76,6 @@ pub mod uniform;
 pub mod viewstamped;
 pub mod zab;
 
-pub use crate::compat::broadcast::*;
 pub use message::Message;
 
 /// Request: broadcasts a payload.

@@ -59,8 +59,6 @@ use std::borrow::Cow;
 use std::ops::Range;
 use std::time::Duration;
 
-pub use crate::compat::raft_broadcast::*;
-
 /// A process that broadcasts payloads `P` in total order. Its indications `I` are [`Deliver`], or [`Indication`] if the
 /// log is compacted.
 ///

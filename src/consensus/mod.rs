@@ -38,8 +38,6 @@ pub mod proposal_retry;
 pub mod raft;
 pub mod replicated_log;
 
-pub use crate::compat::consensus::*;
-
 /// Request: proposes a value.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Propose<V>(pub V);

@@ -18,8 +18,6 @@ use std::marker::PhantomData;
 use std::ops::Range;
 use std::time::Duration;
 
-pub use crate::compat::proposal_retry::*;
-
 /// A layer that retries the proposal of a value `V`.
 #[derive(Clone, Debug)]
 pub struct ProposalRetry<V> {

@@ -44,7 +44,6 @@ mod search;
 #[cfg(test)]
 mod tests;
 
-pub use crate::compat::consistency::*;
 pub use linearizable::Linearizable;
 pub use recorded::linearizable;
 pub use register::{Answer, Operation, Register};

@@ -42,7 +42,6 @@ pub mod transformation;
 
 mod value;
 
-pub use crate::compat::crdt::*;
 pub use map::MergeableMap;
 pub use replica::{OnBroadcast, OnLog, Replica, State};
 pub use sequence::Sequence;

@@ -38,8 +38,6 @@ use std::borrow::Cow;
 use std::ops::Range;
 use std::time::Duration;
 
-pub use crate::compat::oracle::*;
-
 /// The delay before a false suspicion, and its duration, when time is simulated.
 const SOON: Range<Duration> = Duration::from_millis(1)..Duration::from_millis(50);
 

@@ -50,8 +50,6 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::marker::PhantomData;
 
-pub use crate::compat::authenticated::*;
-
 /// The keys that a process shares with each of its peers, for messages `M`.
 pub trait Keys<M>: std::marker::Send + Sync + 'static {
     /// A message authentication code.

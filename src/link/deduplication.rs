@@ -46,8 +46,6 @@ use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
-pub use crate::compat::deduplication::*;
-
 /// The duplicate elimination layer. It runs on any links that carry `Numbered<M>`.
 ///
 /// ```

@@ -40,8 +40,6 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::marker::PhantomData;
 
-pub use crate::compat::fair_loss::*;
-
 /// One process's links to all processes, which pass messages `M` straight to the network.
 ///
 /// ```

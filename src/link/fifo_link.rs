@@ -55,8 +55,6 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-pub use crate::compat::fifo_link::*;
-
 /// One process's FIFO links to all processes, for messages `M`. See [`PerfectLinks::in_order`].
 #[derive(Clone, Debug)]
 pub struct FifoLinks<M> {

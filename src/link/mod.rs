@@ -46,8 +46,6 @@ pub mod rpc;
 pub mod stubborn;
 pub mod tcp;
 
-pub use crate::compat::link::*;
-
 /// Request: sends a message to a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Send<M> {

@@ -67,8 +67,6 @@ use std::fmt;
 use std::ops::Range;
 use std::time::Duration;
 
-pub use crate::compat::rpc::*;
-
 /// The default of [`Rpc::interval`].
 pub const INTERVAL: Range<Duration> = Duration::from_millis(100)..Duration::from_millis(200);
 

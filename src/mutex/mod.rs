@@ -40,8 +40,6 @@ pub mod queue;
 pub mod ricart_agrawala;
 pub mod token;
 
-pub use crate::compat::mutex::*;
-
 /// A request from the application.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Request {

@@ -43,8 +43,6 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::convert::identity;
 
-pub use crate::compat::abd_fast_reads::*;
-
 /// A process of an atomic register with values `V` and quorum system `Q` that announces its completed writes.
 #[derive(Clone, Debug)]
 pub struct AbdFastReads<V, Q> {

@@ -53,8 +53,6 @@ pub mod quorum_locking;
 pub mod read_one;
 pub mod signed;
 
-pub use crate::compat::register::*;
-
 /// A request from the application to a register.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Request<V> {

@@ -47,8 +47,6 @@ use std::borrow::Cow;
 use std::collections::VecDeque;
 use std::marker::PhantomData;
 
-pub use crate::compat::quorum_locking::*;
-
 /// A replica and client of a lock-based register with values `V` and quorum system `Q`.
 #[derive(Clone, Debug)]
 pub struct QuorumLocking<V, Q> {

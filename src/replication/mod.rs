@@ -30,5 +30,3 @@ pub mod primary_backup;
 pub mod raid;
 pub mod state_machine;
 pub mod view;
-
-pub use crate::compat::replication::*;

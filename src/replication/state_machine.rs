@@ -45,8 +45,6 @@ use crate::event::Data;
 use crate::stack::{Layer, Outputs};
 use stateright::actor::Id;
 
-pub use crate::compat::state_machine::*;
-
 /// One replica of a state machine with state `S`, commands `C` and outputs `O`, as a layer on any broadcast of `C`.
 ///
 /// A command is broadcast like any payload. Every process indicates the command's output and its sender.

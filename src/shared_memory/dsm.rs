@@ -54,8 +54,6 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
 use std::marker::PhantomData;
 
-pub use crate::compat::dsm::*;
-
 /// A process that shares a page with variable names `K` and values `V`. Initially every process has read access. A
 /// process performs its accesses in order, so each waits for the earlier ones.
 #[derive(Clone, Debug)]

@@ -25,5 +25,4 @@ pub mod paging;
 pub mod release;
 pub mod single_copy;
 
-pub use crate::compat::shared_memory::*;
 pub use crate::register::{Access, Accessed, found};

@@ -37,7 +37,6 @@ pub mod two_phase_locking;
 pub mod validation;
 pub mod versions;
 
-pub use crate::compat::transaction::*;
 #[cfg(checkers)]
 #[cfg_attr(docsrs, doc(cfg(feature = "check")))]
 pub use tables::Tables;

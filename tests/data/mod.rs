@@ -3,9 +3,9 @@
 //! The files in `earlier/` were written by commit 8e0ae24. Its subdirectories, which the tests of each system open,
 //! were written by the commit that they are named after, and otherwise by 28eb5bf0.
 
+mod actor_names;
 mod authenticated;
 mod byzantine;
-mod former_names;
 mod initial_content;
 mod text;
 

@@ -78,8 +78,7 @@ fn the_step_limit_stops_the_search() {
     let fewer = six().always("fewer").processes(|p| p.states().all(|(_, fired)| fired.len() < 4));
     check(&fewer).max_steps(4).violates("fewer", 4);
     ends_at(Limit::Depth, &fewer, &Options::default().max_steps(3));
-    // The older `max_depth` counts states, so it is one higher.
-    check(&fewer).max_depth(5).violates("fewer", 4);
+    // The depth counts states, so it is one higher.
     ends_at(Limit::Depth, &fewer, &Options { max_depth: Some(4), ..Options::default() });
 }
 

@@ -56,7 +56,7 @@ fn a_lasso_within_a_state_constraint_is_a_violation() {
 #[test]
 fn an_incomplete_search_leaves_liveness_undecided() {
     let system = counting().eventually("three").that(is_in(0, [1; 3])).eventually("never").processes(|_| false);
-    let report = check(&system).max_depth(10).run();
+    let report = check(&system).max_steps(9).run();
     assert_eq!((report.verdict, report.limit), (Verdict::Incomplete, Some(Limit::Depth)));
     assert!(report.properties.iter().all(|property| property.verdict == Verdict::Incomplete));
     assert!(report.properties.iter().all(|property| property.undecided.is_none()), "the limit is the reason");

@@ -10,7 +10,6 @@ mod crash_recovery;
 mod crash_stop;
 mod cut;
 mod duplication;
-mod former;
 mod happens;
 mod history;
 mod ignored;

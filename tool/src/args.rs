@@ -3,7 +3,6 @@
 //! In the help, `synod` stands for the name of the running program.
 
 use crate::amount;
-use crate::former;
 use crate::resize::WithSet;
 use crate::shard::Sharding;
 use clap::Subcommand;
@@ -74,7 +73,7 @@ A search that reaches a limit is incomplete: it proves nothing, and the exit cod
 are always incomplete, but can find violations in systems too large to check exhaustively.")]
 pub struct Check {
     /// Algorithms, families, systems or topics [default: all]
-    #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
+    #[arg(value_name = "NAME[/SYSTEM]")]
     pub names: Vec<String>,
     /// Include slow systems, which are otherwise checked only when named
     #[arg(long)]
@@ -130,10 +129,10 @@ The exit code is 1 if a mutant is counted or missed, because a system or propert
 also 1 if harmless.txt lists a mutant that is caught or does not exist.")]
 pub struct Mutants {
     /// Algorithms or mutants, or what --generated mutates [default: all]
-    #[arg(value_name = "NAME[/MUTANT]", value_parser = former::renamed)]
+    #[arg(value_name = "NAME[/MUTANT]")]
     pub names: Vec<String>,
     /// Generate mutants from the source and report survivors
-    #[arg(long, conflicts_with_all = ["max_memory", "max_depth", "max_time"])]
+    #[arg(long, conflicts_with_all = ["max_memory", "max_steps", "max_time"])]
     pub generated: bool,
     /// With --generated: skip the mutants that an earlier run has detected
     #[arg(long, requires = "generated")]
@@ -145,7 +144,7 @@ pub struct Mutants {
     #[arg(long, value_name = "FILE", requires = "generated", conflicts_with = "shard")]
     pub scores: Option<PathBuf>,
     /// Simulate the safety mutants instead, for --max-time each [default: 10s]
-    #[arg(long, conflicts_with_all = ["generated", "threads", "max_states", "max_memory", "max_steps", "max_depth"])]
+    #[arg(long, conflicts_with_all = ["generated", "threads", "max_states", "max_memory", "max_steps"])]
     pub simulate: bool,
     /// With --simulate: the first random seed [default: 1]
     #[arg(long, value_name = "S", value_parser = amount::whole, allow_hyphen_values = true, requires = "simulate")]
@@ -176,7 +175,7 @@ Prints the URL once the server is ready; press Ctrl-C to stop. There is no authe
 the address on 127.0.0.1 unless others should have access.")]
 pub struct Explore {
     /// System or lessons/NAME to start at; an algorithm opens its playground, or a small system
-    #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
+    #[arg(value_name = "NAME[/SYSTEM]")]
     pub name: Option<String>,
     /// Serve stateright's own Explorer instead, where an algorithm opens a small system
     #[arg(long, requires = "name")]
@@ -206,10 +205,10 @@ The default is the first violated property, or else the first 'sometimes' proper
 shortest one.")]
 pub struct Trace {
     /// System to trace, a topic, or lessons/NAME
-    #[arg(value_name = "NAME/SYSTEM", value_parser = former::renamed)]
+    #[arg(value_name = "NAME/SYSTEM")]
     pub name: String,
     /// Property to violate or, for a 'sometimes' property, to reach
-    #[arg(long, value_name = "P", value_parser = former::renamed, conflicts_with = "mutant")]
+    #[arg(long, value_name = "P", conflicts_with = "mutant")]
     pub property: Option<String>,
     /// Trace this mutant's counterexample
     #[arg(long, value_name = "M")]
@@ -252,7 +251,7 @@ By default, the selected systems share 2,000,000 events, and each gets 100,000 t
 A system that gets more than 100,000 stops after 30 seconds, unless --events or --runs is given.")]
 pub struct Simulate {
     /// Algorithms, systems or topics [default: all]
-    #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
+    #[arg(value_name = "NAME[/SYSTEM]")]
     pub names: Vec<String>,
     /// Random seed; the same seed gives the same runs
     #[arg(long, value_name = "S", value_parser = amount::whole, allow_hyphen_values = true, default_value = "1")]
@@ -301,7 +300,7 @@ pub struct Join {
 pub struct Walking {
     /// Run COUNT random walks per system instead of an exhaustive search
     #[arg(long, value_name = "COUNT", value_parser = amount::positive, allow_hyphen_values = true)]
-    #[arg(conflicts_with_all = ["threads", "max_depth"])]
+    #[arg(conflicts_with = "threads")]
     pub walks: Option<u64>,
     /// Maximum steps per random walk [default: 1000]
     #[arg(long, value_name = "N", value_parser = amount::depth, allow_hyphen_values = true, requires = "walks")]
@@ -352,11 +351,7 @@ pub struct Effort {
     pub max_memory: Option<u64>,
     /// Explore only runs of at most N steps
     #[arg(long, value_name = "N", value_parser = amount::reach, allow_hyphen_values = true)]
-    #[arg(conflicts_with = "max_depth")]
     pub max_steps: Option<usize>,
-    /// The former name of --max-steps, which is one less: this counts states, the initial one too
-    #[arg(long, value_name = "N", value_parser = amount::depth, allow_hyphen_values = true, hide = true)]
-    pub max_depth: Option<usize>,
     /// Time limit per search, in ms, s (the default unit), min or h
     #[arg(long, value_name = "TIME", value_parser = amount::time, allow_hyphen_values = true)]
     pub max_time: Option<Duration>,

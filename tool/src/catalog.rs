@@ -14,10 +14,6 @@ pub struct Catalog {
     pub mutants: &'static [(&'static str, &'static str)],
     /// What `mutants --generated` mutates, in place of the program's own package.
     pub mutation_targets: Option<crate::generated::Targets>,
-    /// Parts of former names, each with its replacement.
-    pub renamed: &'static [(&'static str, &'static str)],
-    /// The table of [`Tool::former_names`](crate::Tool::former_names).
-    pub former_names: &'static str,
     pub course: Option<Course>,
 }
 
@@ -74,6 +70,6 @@ pub fn topic(name: &str) -> Option<&'static [&'static str]> {
 /// Returns Synod's own algorithms, and makes their topics known.
 #[cfg(test)]
 pub fn of_synod() -> Vec<synod_testkit::Algorithm> {
-    set(Catalog { topics: synod_models::TOPICS, former_names: synod_models::FORMER_NAMES, ..Catalog::default() });
+    set(Catalog { topics: synod_models::TOPICS, ..Catalog::default() });
     synod_models::algorithms()
 }

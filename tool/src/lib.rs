@@ -37,7 +37,6 @@ mod catalog;
 mod check;
 mod conform;
 mod explore;
-mod former;
 mod interrupt;
 mod join;
 mod judge;

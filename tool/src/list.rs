@@ -3,7 +3,6 @@
 use crate::args;
 use crate::catalog;
 use crate::exit::{Exit, Refusal};
-use crate::former;
 use crate::output::{Output, program};
 use crate::select::{self, full_name};
 use crate::text;
@@ -17,8 +16,6 @@ struct Row<'a> {
     name: &'a str,
     family: &'a str,
     system: String,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    former_names: Vec<String>,
     slow: bool,
     unique: Option<u64>,
     orbits: Option<u64>,
@@ -82,7 +79,6 @@ fn row<'a>(algorithm: &'a Algorithm, case: &'a Case) -> Row<'a> {
         name: algorithm.name,
         family: algorithm.family,
         system: full_name(algorithm, case.name),
-        former_names: former::systems(algorithm.name, case.name),
         slow: case.slow,
         unique: case.states(),
         orbits: case.orbits,

@@ -19,8 +19,6 @@ use synod_testkit::{Algorithm, Explorable, Mutant};
 struct Row<'a> {
     name: &'a str,
     mutant: &'a str,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    former_names: Vec<&'a str>,
     system: String,
     property: &'a str,
     caught: bool,
@@ -103,7 +101,6 @@ fn row<'a>(checked: &Checked<'a>) -> Row<'a> {
     Row {
         name: algorithm.name,
         mutant: mutant.name,
-        former_names: crate::former::names_of("mutant", algorithm.name, mutant.name),
         system: checked.chosen.system(),
         property: mutant.property,
         caught: checked.exit == Exit::Fine,

@@ -163,24 +163,6 @@ impl Tool {
         self
     }
 
-    /// Keeps former names of systems and properties working: in each name on the command line, the first text of a pair
-    /// is replaced by the second.
-    pub fn renamed(mut self, pairs: &'static [(&'static str, &'static str)]) -> Self {
-        self.catalog.renamed = pairs;
-        self
-    }
-
-    /// Declares the former names of systems and mutants. They still select, on the command line and in the Explorer's
-    /// URLs, and `--json` lists them.
-    ///
-    /// Each line of `table` has four fields, separated by tabs: `system` or `mutant`, the algorithm, the former name
-    /// and the current name. A line that starts with `algorithm` gives the algorithm's own former name, for `--json`;
-    /// to select, that name must also be an [alias](synod_testkit::Algorithm::known_as).
-    pub fn former_names(mut self, table: &'static str) -> Self {
-        self.catalog.former_names = table;
-        self
-    }
-
     /// Declares mutants that are not compiled into this program, each as the names of its algorithm and of itself.
     /// Commands that need them call `run` instead, which should pass the arguments to a program that has them.
     pub fn external_mutants(mut self, names: &'static [(&'static str, &'static str)], run: fn() -> Outcome) -> Self {
@@ -260,8 +242,7 @@ impl Tool {
 
     /// Runs the command in `args`, which do not include the program's name, and writes to `out`.
     ///
-    /// The name in messages, the topics, the lessons and the former names are those of the first tool that runs in
-    /// the process.
+    /// The name in messages, the topics and the lessons are those of the first tool that runs in the process.
     pub fn run_with(self, args: impl IntoIterator<Item = impl Into<OsString>>, out: &mut Output<'_>) -> Exit {
         self.install();
         let args = iter::once(self.name.clone().into()).chain(args.into_iter().map(Into::<OsString>::into));

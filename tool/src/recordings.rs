@@ -51,7 +51,7 @@ struct Replay {
     files: Vec<PathBuf>,
     /// Maximum steps to check against the spec, over all nodes
     #[arg(value_name = "N", value_parser = amount::depth, allow_hyphen_values = true, default_value = "300")]
-    #[arg(long = "max-steps", alias = "steps")]
+    #[arg(long = "max-steps")]
     steps: usize,
     /// Print one line of JSON per node, one for the specification, and one per oracle
     #[arg(long)]

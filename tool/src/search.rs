@@ -69,7 +69,7 @@ impl Search {
 
 /// Returns the limit on the depth, if there is one. Depth counts states, which is one more than steps.
 fn depth(effort: &Effort) -> Option<usize> {
-    effort.max_steps.map_or(effort.max_depth, |steps| Some(steps.saturating_add(1)))
+    effort.max_steps.map(|steps| steps.saturating_add(1))
 }
 
 /// The memory of the program itself, and the memory of each thread of a search beside the states; both measured.
@@ -127,9 +127,8 @@ mod tests {
 
     #[test]
     fn the_depth_limit_is_one_more_than_max_steps() {
-        let depth_of = |max_steps, max_depth| depth(&Effort { max_steps, max_depth, ..Effort::default() });
-        assert_eq!((depth_of(Some(7), None), depth_of(None, Some(8))), (Some(8), Some(8)));
-        assert_eq!((depth_of(Some(0), None), depth_of(None, None)), (Some(1), None));
+        let depth_of = |max_steps| depth(&Effort { max_steps, ..Effort::default() });
+        assert_eq!([Some(7), Some(0), None].map(depth_of), [Some(8), Some(1), None]);
     }
 
     #[test]

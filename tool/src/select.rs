@@ -5,7 +5,6 @@
 
 use crate::catalog::{self, topic};
 use crate::exit::Refusal;
-use crate::former;
 use crate::nearest::{plain, unknown};
 use synod::system::AnySystem;
 use synod_testkit::{Algorithm, Case, Mutant};
@@ -126,9 +125,8 @@ pub fn mutants<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<
 
 /// Returns the mutant of an algorithm with this name.
 pub fn mutant<'a>(algorithm: &'a Algorithm, name: &str) -> Result<ChosenMutant<'a>, Refusal> {
-    let names = Vec::from_iter(algorithm.mutants.iter().map(|mutant| mutant.name));
-    let current = former::find("mutant", algorithm.name, &names, name);
-    let found = algorithm.mutants.iter().find(|mutant| Some(mutant.name) == current);
+    let names = algorithm.mutants.iter().map(|mutant| mutant.name);
+    let found = algorithm.mutants.iter().find(|mutant| plain(mutant.name) == plain(name));
     let refusal = || Refusal(unknown(&format!("{} mutant", algorithm.name), name, names));
     found.map(|mutant| ChosenMutant { algorithm, mutant }).ok_or_else(refusal)
 }
@@ -151,7 +149,7 @@ fn resolve(
         let (first, part) = name.split_once('/').map_or((name.as_str(), None), |(first, part)| (first, Some(part)));
         let candidates = match (Algorithm::find(algorithms, first), part) {
             (Some(algorithm), None) => return Ok(algorithm.name.to_string()),
-            (Some(algorithm), Some(part)) => match former::find(what, algorithm.name, &parts(algorithm), part) {
+            (Some(algorithm), Some(part)) => match parts(algorithm).into_iter().find(|it| plain(it) == plain(part)) {
                 Some(part) => return Ok(full_name(algorithm, part)),
                 None => full_names(algorithm),
             },
@@ -203,7 +201,8 @@ mod tests {
         {
             assert_eq!(first(name), Ok((algorithm, false)));
         }
-        let system = first_system(&all, "2pc/Blocked-For-Ever").map(|chosen| (chosen.name(), chosen.by_name));
+        let system =
+            first_system(&all, "2pc/Coordinator-Crash-Blocks-Liveness").map(|chosen| (chosen.name(), chosen.by_name));
         assert_eq!(system, Ok(("two_phase/coordinator_crash_blocks_liveness".to_string(), true)));
         assert!(first("total-ordr").is_err_and(|why| why.0.contains("did you mean total-order")));
         assert!(
@@ -221,18 +220,6 @@ mod tests {
             checked.dedup();
             let listed = Vec::from_iter(algorithms(&all, &names).unwrap().iter().map(|it| it.name));
             assert_eq!(checked, listed, "{family}");
-        }
-    }
-
-    #[test]
-    fn every_former_name_selects_its_system() {
-        let all = catalog::of_synod();
-        let rows = synod_models::FORMER_NAMES.lines().map(|line| Vec::from_iter(line.split('\t')));
-        let rows = Vec::from_iter(rows.filter(|row| row[0] == "system"));
-        assert!(!rows.is_empty());
-        for row in rows {
-            let chosen = first_system(&all, &format!("{}/{}", row[1], row[2])).unwrap();
-            assert_eq!((chosen.case.name, chosen.by_name), (row[3], true));
         }
     }
 

@@ -12,12 +12,10 @@ use crate::select::{self, Chosen};
 use crate::text::{counted, grouped};
 use crate::trace::Files;
 pub use row::Row;
-use std::iter::once;
 use std::mem::take;
 use std::time::{Duration, Instant};
 use synod::runtime::simulation::Shrunk;
 use synod::system::Kind;
-use synod::system::former;
 use synod_testkit::run::with_roles;
 use synod_testkit::{Algorithm, Case, Expectation, Fallen, Simulated};
 
@@ -162,7 +160,7 @@ pub(crate) fn words(simulated: &Simulated, case: &Case) -> String {
     };
     let word = match case.expects {
         Expectation::Verified => "violated".to_string(),
-        Expectation::Violated { property: expected, .. } if former::find(expected, once(*property)).is_some() => {
+        Expectation::Violated { property: expected, .. } if expected == *property => {
             "violated, as expected".to_string()
         }
         Expectation::Violated { property: expected, .. } => {

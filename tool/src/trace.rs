@@ -164,8 +164,8 @@ fn subject_of_system<'a>(property: Option<&str>, chosen: Chosen<'a>) -> Result<S
     let properties = case.system.properties();
     let names = || properties.iter().map(|(name, _)| *name).chain([NO_PANIC]);
     let refusal = |wanted| Refusal(unknown(&format!("{name} property"), wanted, names()));
-    let current = |wanted| synod::system::former::find(wanted, names()).ok_or_else(|| refusal(wanted));
-    let property = property.map(current).transpose()?;
+    let find = |wanted| names().find(|name| *name == wanted).ok_or_else(|| refusal(wanted));
+    let property = property.map(find).transpose()?;
     let first_sometimes = || properties.iter().find(|(_, kind)| *kind == Kind::Sometimes).map(|(name, _)| *name);
     Ok(Subject {
         title: name.clone(),

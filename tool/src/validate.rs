@@ -54,7 +54,5 @@ fn names<'a>(what: &str, names: impl Iterator<Item = &'a str>) -> Result<(), Str
 
 fn has_property(system: &AnySystem, property: &str) -> Result<(), String> {
     let names = Vec::from_iter(system.properties().into_iter().map(|(name, _)| name).chain([NO_PANIC]));
-    synod::system::former::find(property, names.iter().copied())
-        .map(drop)
-        .ok_or_else(|| unknown("property", property, names))
+    if names.contains(&property) { Ok(()) } else { Err(unknown("property", property, names)) }
 }

@@ -160,9 +160,9 @@ mod tests {
         assert_eq!(files.map(|file| file.exists()), [true, false, true, false]);
     }
 
-    /// The copy has neither the library's other tests nor former names. Using them would get its tests skipped.
+    /// The copy lacks the library's other tests. Using them would get its tests skipped.
     #[test]
-    fn no_mutated_module_uses_the_tests_of_another_or_a_former_name() {
+    fn no_mutated_module_uses_the_tests_of_another() {
         let (algorithms, project) = (synod_models::algorithms(), Path::new(env!("CARGO_MANIFEST_DIR")).join(".."));
         for module in chosen(&algorithms, &[]).unwrap() {
             let (target, name) = (target_of(&module), module.1);
@@ -170,7 +170,7 @@ mod tests {
                 line.starts_with("use crate::") && line.contains("::tests::") && !line.contains(&format!("::{name}::"))
             };
             for source in Source::read_module(&project, &target.mutated.parent, name).unwrap() {
-                let unavailable = source.text().lines().find(|line| is_foreign(line) || line.contains("(deprecated)"));
+                let unavailable = source.text().lines().find(is_foreign);
                 assert_eq!(unavailable, None, "{}", source.name().display());
             }
         }

@@ -52,7 +52,7 @@ pub struct Judge {
     pub ignore_nil_reads: bool,
     /// Maximum states per search
     #[arg(value_name = "N", value_parser = amount::positive, allow_hyphen_values = true, default_value = "10000000")]
-    #[arg(long = "max-states", alias = "positions")]
+    #[arg(long = "max-states")]
     pub positions: u64,
     /// Time limit, in ms, s (the default unit), min or h
     #[arg(long, value_name = "TIME", value_parser = amount::time, allow_hyphen_values = true)]

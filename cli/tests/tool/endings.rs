@@ -19,7 +19,7 @@ fn trace_exits_with_1_if_there_is_no_counterexample() {
 fn a_search_that_reaches_a_limit_exits_with_3() {
     for (option, limit) in [
         ("--max-states 1_000", "states"),
-        ("--max-depth 5", "depth"),
+        ("--max-steps 4", "depth"),
         ("--max-time 1ms", "time"),
         ("--max-memory 40MiB --threads 2", "memory"),
     ] {
@@ -38,7 +38,7 @@ fn a_search_that_reaches_a_limit_exits_with_3() {
 #[cfg(feature = "mutants")]
 #[test]
 fn a_mutant_is_not_caught_by_a_search_that_is_cut_short() {
-    let ended = run("mutants paxos/half_is_a_quorum --max-depth 1 --json");
+    let ended = run("mutants paxos/half_is_a_quorum --max-steps 0 --json");
     assert_eq!((ended.code, &ended.json()[0]["caught"]), (Some(3), &false.into()), "{}", ended.stderr);
 }
 

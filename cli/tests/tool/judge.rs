@@ -115,15 +115,6 @@ fn a_truncated_history_gives_a_one_line_error() {
 }
 
 #[test]
-fn the_former_names_still_work() {
-    let directory = tempfile::tempdir().expect("a directory");
-    let file = directory.path().join("history.edn");
-    std::fs::write(&file, STALE).expect("a file");
-    let former = super::run(&format!("judge {} --positions 1", file.display()));
-    assert_eq!((former.code, former.stdout), (Some(3), judge("--max-states 1", STALE).stdout));
-}
-
-#[test]
 fn eventual_and_causal_consistency_do_not_imply_each_other() {
     let converged = include_str!("../../../examples/histories/converged.edn");
     let diverged = include_str!("../../../examples/histories/diverged.edn");

@@ -53,9 +53,7 @@ impl Ended {
 
 /// Asserts that an object has exactly these fields.
 fn assert_fields(object: &Value, fields: &[&str]) {
-    let mut found: BTreeSet<&str> = object.as_object().expect("an object").keys().map(String::as_str).collect();
-    // Only renamed items have this field.
-    found.remove("former_names");
+    let found: BTreeSet<&str> = object.as_object().expect("an object").keys().map(String::as_str).collect();
     assert_eq!(found, fields.iter().copied().collect(), "{object}");
 }
 

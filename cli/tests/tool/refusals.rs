@@ -43,7 +43,7 @@ fn zero_and_absurd_numbers_are_refused() {
         "--threads two",
         "--max-states 0",
         "--max-states 99999999999999999999",
-        "--max-depth 0",
+        "--max-steps -1",
         "--max-time 0s",
         "--max-time 99999999h",
         "--max-memory 0GiB",
@@ -84,7 +84,6 @@ fn invalid_random_walk_options_are_rejected() {
         ("--walks 5 --seed dice", "--seed"),
         ("--steps 10", "--walks <COUNT>"),
         ("--seed 10", "--walks <COUNT>"),
-        ("--walks 5 --max-depth 7", "--max-depth"),
         ("--walks 5 --threads 2", "--threads"),
     ] {
         let line = refusal(&format!("check paxos/one_process {arguments}"));

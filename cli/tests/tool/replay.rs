@@ -76,7 +76,7 @@ fn a_recording_may_name_its_algorithm_by_an_alias() {
 #[test]
 fn exceeding_the_step_limit_exits_with_3() {
     let directory = recorded();
-    let ended = replay(directory.path(), "--steps 2");
+    let ended = replay(directory.path(), "--max-steps 2");
     assert_eq!(ended.code, Some(3), "{}{}", ended.stdout, ended.stderr);
     assert!(
         ended.stdout.contains("\nspec: the first 2 of ") && ended.stdout.ends_with(": allowed\n"),

@@ -94,7 +94,7 @@ fn list_shows_one_algorithm_or_one_family() {
 #[test]
 fn commands_accept_usual_names() {
     for command in ["check --max-steps 1", "simulate --events 100", "trace"] {
-        let ended = run(&format!("{command} 2pc/blocked-for-ever --json"));
+        let ended = run(&format!("{command} 2pc/coordinator-crash-blocks-liveness --json"));
         assert!(
             ended.stdout.contains("\"two_phase/coordinator_crash_blocks_liveness\""),
             "{command}: {}",
@@ -163,31 +163,16 @@ fn check_prints_a_table() {
 }
 
 #[test]
-fn former_names_select_and_are_listed() {
-    let row = &run("check call/eventually --json").json()[0];
-    assert_eq!(row["name"], "rpc/liveness");
-    assert_eq!(row["former_names"], serde_json::json!(["call/eventually"]));
-}
-
-#[cfg(feature = "mutants")]
-#[test]
-fn former_names_of_mutants_select_and_are_listed() {
-    let row = &run("mutants paxos/quorum_of_half --json").json()[0];
-    assert_eq!(row["mutant"], "half_is_a_quorum");
-    assert_eq!(row["former_names"], serde_json::json!(["quorum_of_half"]));
-}
-
-#[test]
 fn slow_systems_are_counted_where_they_are_skipped() {
     let mut rows = run("list --json").json().into_iter();
     let slow = rows.find(|row| row["slow"] == true && !row["unique"].is_null()).expect("some finite system is slow");
     let (name, system) = (slow["name"].as_str().expect("a name"), slow["system"].as_str().expect("a system"));
     // Only the heading and the remarks matter here, so the systems that are not slow may be cut short.
     for json in ["", "--json"] {
-        let ended = run(&format!("check {name} --max-depth 1 {json}"));
+        let ended = run(&format!("check {name} --max-steps 0 {json}"));
         assert!((ended.stdout + &ended.stderr).contains("skipped as slow: "));
     }
-    let ended = run(&format!("check {system} --max-depth 1"));
+    let ended = run(&format!("check {system} --max-steps 0"));
     assert!(ended.stdout.contains(&format!("\n{system} ")) && !ended.stdout.contains("skipped"), "{}", ended.stdout);
 }
 

@@ -5,7 +5,6 @@
 
 mod algorithm;
 mod case;
-mod compat;
 pub mod conformance;
 mod explorable;
 mod lesson;

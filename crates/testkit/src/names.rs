@@ -7,7 +7,7 @@ use std::sync::{PoisonError, RwLock};
 /// An algorithm's usual name and its aliases.
 type Names = (&'static str, &'static [&'static str]);
 
-/// The names of each algorithm, by its family and name. A new field of [`Algorithm`] would break struct literals.
+/// The names of each algorithm, by its family and name. A replay finds aliases here, as it has no [`Algorithm`].
 static NAMES: RwLock<BTreeMap<(&str, &str), Names>> = RwLock::new(BTreeMap::new());
 
 /// Returns the form in which names are compared: lowercase, with hyphens for underscores and spaces.

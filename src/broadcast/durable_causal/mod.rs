@@ -66,7 +66,6 @@ mod repair;
 mod tests;
 mod transfer;
 
-pub use crate::compat::durable_causal::*;
 pub use events::{Body, Error, Indication, Message, Request, Snapshot};
 pub use log::{Log, Update, lacking};
 pub use process::{Peer, State};

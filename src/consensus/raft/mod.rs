@@ -159,7 +159,6 @@ mod state;
 mod tests;
 mod transfer;
 
-pub use crate::compat::raft::*;
 pub use configurations::Configurations;
 pub use followers::Followers;
 pub use message::{Body, Message};
@@ -175,11 +174,9 @@ pub use crate::consensus::replicated_log::{
     Proposals, Read, Reads, Refusal, Request, Rounds, Run, SESSIONS, Sessions, Snapshot, SnapshotOf, StateMachine,
     Turn, WINDOW, Waiting, client_sessions, compaction, configuration, log, operations, proposal_order, snapshot,
 };
-#[doc(hidden)]
-pub use crate::consensus::replicated_log::{forwarding, limits, sending};
 
+use crate::consensus::replicated_log::{forwarding, limits::Limits, sending};
 use crate::event::Event;
-use limits::Limits;
 use server::Server;
 use snapshot::Arrival;
 use stateright::actor::{Actor, Id, Out};

@@ -69,7 +69,6 @@ mod tests;
 mod views;
 mod violation;
 
-pub use crate::compat::models::*;
 pub use eventual::{check_eventual, final_reads};
 pub use violation::Violation;
 

@@ -46,7 +46,6 @@ mod exchange;
 mod exchange_tests;
 mod snapshot;
 
-pub use crate::compat::state_based::*;
 pub use exchange::{ExchangeMessage, ExchangeState, MerkleExchange};
 pub use snapshot::{Query, Reply};
 

@@ -12,7 +12,6 @@ pub mod counters;
 pub mod memory;
 pub mod tcp;
 
-pub use crate::compat::transport::*;
 pub use counters::{Counters, Traffic};
 
 use stateright::actor::Id;

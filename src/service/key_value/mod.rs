@@ -24,7 +24,6 @@ mod spared;
 mod version;
 
 pub use crate::bytes::Bytes;
-pub use crate::compat::key_value::*;
 pub use desk::{Answer, Operation, Outcome, RequestQueue, Ticket, Withdrawn};
 pub use held::Held;
 pub use machine::{Command, Condition, KeyValue, Output};

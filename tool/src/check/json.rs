@@ -10,8 +10,6 @@ use synod_testkit::Expectation;
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Row {
     pub name: String,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub former_names: Vec<String>,
     pub verdict: String,
     pub expected: String,
     pub unique: u64,
@@ -51,8 +49,6 @@ pub struct WalkedRow {
 #[derive(Debug, Serialize, Deserialize)]
 pub struct PropertyRow {
     pub name: String,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub former_names: Vec<String>,
     pub kind: String,
     pub verdict: String,
     pub undecided: Option<String>,
@@ -75,7 +71,6 @@ impl Row {
         };
         Row {
             name: checked.name.clone(),
-            former_names: crate::former::systems(checked.chosen.algorithm.name, checked.chosen.case.name),
             verdict: report.verdict.name().to_string(),
             expected: expected.to_string(),
             unique: report.unique,
@@ -104,7 +99,6 @@ fn walked(walked: Walked) -> WalkedRow {
 fn property(report: &PropertyReport) -> PropertyRow {
     PropertyRow {
         name: report.name.to_string(),
-        former_names: synod::system::former::names_of(report.name),
         kind: report.kind.to_string(),
         verdict: report.verdict.name().to_string(),
         undecided: report.undecided.map(|why| why.name().to_string()),

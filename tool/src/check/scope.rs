@@ -6,7 +6,7 @@ use crate::judge::{self, Judgement, finding, found_as_expected};
 use crate::nearest::unknown;
 use crate::select::Chosen;
 use synod::check::{Options, Refused, Report, Verdict, check};
-use synod::system::{NO_PANIC, former};
+use synod::system::NO_PANIC;
 use synod_testkit::{Case, Expectation};
 
 /// Returns whether the options change which properties are decided.
@@ -20,7 +20,7 @@ fn names(case: &Case) -> Vec<&'static str> {
 
 /// Returns the first of the `wanted` properties that is not among the `known` ones.
 fn missing<'a>(wanted: &'a [String], known: &[&'static str]) -> Option<&'a String> {
-    wanted.iter().find(|name| former::find(name, known.iter().copied()).is_none())
+    wanted.iter().find(|name| !known.contains(&name.as_str()))
 }
 
 /// Keeps the systems that have all the `wanted` properties. Fails if a named system lacks one, or if none is left.

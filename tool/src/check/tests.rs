@@ -184,18 +184,18 @@ fn an_endless_system_is_checked_only_when_it_is_named() {
     let (_, text, _) = checked(&["flood"], |args| args.slow = true);
     assert!(!text.contains("endless"), "{text}");
     assert_eq!(check_of(&["flood/endless"]).0, Exit::Fine);
-    let (exit, text, _) = checked(&["flood/endless"], |args| args.effort.max_depth = Some(2));
+    let (exit, text, _) = checked(&["flood/endless"], |args| args.effort.max_steps = Some(1));
     assert_eq!(exit, Exit::Incomplete);
     assert!(text.contains("incomplete: the search reached the depth limit"), "{text}");
 }
 
 #[test]
 fn a_search_that_met_a_limit_is_incomplete() {
-    let (exit, text, _) = checked(&["flood/holds"], |args| args.effort.max_depth = Some(2));
+    let (exit, text, _) = checked(&["flood/holds"], |args| args.effort.max_steps = Some(1));
     assert_eq!(exit, Exit::Incomplete);
     assert!(text.contains("incomplete: the search reached the depth limit"), "{text}");
     assert!(text.contains("0 as expected, 1 incomplete (flood/holds)"), "{text}");
-    let (exit, _, _) = checked(&["flood"], |args| args.effort.max_depth = Some(2));
+    let (exit, _, _) = checked(&["flood"], |args| args.effort.max_steps = Some(1));
     assert_eq!(exit, Exit::NotSo, "what is violated within the limit counts more");
 }
 

@@ -86,7 +86,7 @@ fn without_a_run_the_reason_is_printed() {
     );
     reason(&with_property("flood/fails", "no panic"), Exit::NotSo, "no panic holds in every state: no run violates it");
     let mut shallow = with_property("flood/holds", "delivered twice");
-    shallow.effort.max_depth = Some(2);
+    shallow.effort.max_steps = Some(1);
     let (exit, text) = traced(&with_property("flood/unfinished", "delivered twice eventually")).expect("a property");
     assert_eq!(exit, Exit::Incomplete);
     let why = "synod: flood/unfinished: delivered twice eventually was not decided, \

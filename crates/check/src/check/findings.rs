@@ -72,7 +72,6 @@ impl Findings<'_> {
             (report.verdict == Verdict::Violated && report.steps.is_some()).then_some((report.steps, index))
         };
         let first = reports.iter().enumerate().filter_map(violated).min();
-        let wanted = wanted.and_then(|name| crate::system::former::find(name, reports.iter().map(|it| it.name)));
         for (index, report) in reports.iter_mut().enumerate() {
             let is_first = first.is_some_and(|(_, first)| first == index);
             if is_first || wanted == Some(report.name) || self.selection.needs_trace(report) {

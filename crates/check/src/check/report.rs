@@ -1,7 +1,7 @@
 //! The report of a check.
 
 use crate::sort::sort_by;
-use crate::system::{Kind, Probability, Trace, counted, former};
+use crate::system::{Kind, Probability, Trace, counted};
 use std::fmt;
 use std::time::Duration;
 
@@ -222,9 +222,8 @@ impl Report {
         self.find_property(name).unwrap_or_else(|| panic!("the system has no property \"{name}\""))
     }
 
-    /// Returns the report on a property, if the system has it. Synod's own properties are also found by former names.
+    /// Returns the report on a property, if the system has it.
     pub fn find_property(&self, name: &str) -> Option<&PropertyReport> {
-        let name = former::find(name, self.properties.iter().map(|property| property.name))?;
         self.properties.iter().find(|property| property.name == name)
     }
 

@@ -3,7 +3,7 @@
 use super::conditions::Conditions;
 use super::refused::refuse;
 use super::{PropertyReport, Verdict};
-use crate::system::{Kind, NO_PANIC, former};
+use crate::system::{Kind, NO_PANIC};
 
 /// The properties that the user wants decided.
 #[derive(Clone, Debug, Default)]
@@ -35,7 +35,7 @@ impl Selection {
     pub fn new(scope: &Scope, properties: &[(&'static str, Kind)]) -> Self {
         let names = || properties.iter().map(|(name, _)| *name).chain([NO_PANIC]);
         let resolve = |wanted: &String| {
-            former::find(wanted, names()).unwrap_or_else(|| {
+            names().find(|name| name == wanted).unwrap_or_else(|| {
                 let known = Vec::from_iter(names()).join("\", \"");
                 refuse(format!("there is no property \"{wanted}\": select one of \"{known}\""), "")
             })

@@ -202,8 +202,8 @@ impl<A: Module, H: Data> System<A, H> {
     ///
     /// Panics if the system has no property with this name.
     pub fn without_property(mut self, name: &str) -> Self {
-        let found = super::former::find(name, self.properties.iter().map(|property| property.name));
-        let name = found.unwrap_or_else(|| panic!("the system has no property named \"{name}\""));
+        let exists = self.properties.iter().any(|property| property.name == name);
+        assert!(exists, "the system has no property named \"{name}\"");
         self.properties.retain(|property| property.name != name);
         self.rules.live = self.rules.soak || self.properties.iter().any(|property| property.kind.is_liveness());
         self

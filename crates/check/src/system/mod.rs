@@ -74,8 +74,6 @@ mod enabled;
 mod fairness;
 mod fault;
 mod format;
-#[doc(hidden)]
-pub mod former;
 mod global;
 mod happens;
 mod limit;
@@ -102,7 +100,6 @@ mod trace;
 mod view;
 pub(crate) mod words;
 
-pub use crate::compat::system::*;
 #[cfg(feature = "runtime")]
 pub use any::{AnyActor, AnyData};
 pub use any::{AnyState, AnyStep, AnySystem, Parameter, ResizeError, StaterightChecker};

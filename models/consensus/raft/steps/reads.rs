@@ -1,8 +1,8 @@
 //! ReadIndex: rounds of confirmations, and the requests of followers.
 
 use super::{Content, Step, progress};
-use synod::consensus::raft::limits::is_probe;
 use synod::consensus::raft::{Body, Role, Timer, Turn};
+use synod::consensus::replicated_log::limits::is_probe;
 
 pub(super) fn check(step: &Step<'_>) {
     let Step { local, before, after, .. } = *step;

@@ -2,11 +2,11 @@
 
 use super::super::responses::check_arrival;
 use super::{Content, Journal, Known, Step, progress};
-use synod::consensus::raft::limits::is_probe;
 use synod::consensus::raft::snapshot::{Piece, Transfer};
 use synod::consensus::raft::{Body, Flow, Indication, Operation, PieceOf, Refusal, StateMachine, Timer};
 use synod::consensus::replicated_log::Waiting;
 use synod::consensus::replicated_log::client_sessions::Client;
+use synod::consensus::replicated_log::limits::is_probe;
 use synod::stateright::actor::Id;
 use synod_testkit::view::Field;
 

@@ -95,7 +95,6 @@ mod settings;
 pub mod tls;
 mod wire;
 
-pub use crate::compat::tcp::*;
 pub(in crate::runtime) use cbor::CborTcp;
 pub use error::Error;
 pub use fingerprints::Fingerprints;
