@@ -14,7 +14,8 @@
 //! The model checker's values are `u8`. Oracles accept any value type, and node workloads any [`nodes::Numbered`] type.
 //! This package contains no systems of Synod's own algorithms, and needs no source checkout.
 //!
-//! The feature `assignments` adds graders for eight course assignments, in the module of that name.
+//! The default feature `nodes` adds the driver that runs a workload on nodes. The feature `assignments` adds graders
+//! for eight course assignments, in the module of that name.
 
 #[cfg(feature = "assignments")]
 pub mod assignments;

@@ -31,14 +31,13 @@
 pub mod commit_wait;
 pub mod optimistic;
 pub mod spanner;
-#[cfg(checkers)]
+#[cfg(feature = "check")]
 mod tables;
 pub mod two_phase_locking;
 pub mod validation;
 pub mod versions;
 
-#[cfg(checkers)]
-#[cfg_attr(docsrs, doc(cfg(feature = "check")))]
+#[cfg(feature = "check")]
 pub use tables::Tables;
 
 use crate::quorum::ProcessSet;

@@ -1,7 +1,8 @@
 //! Workloads for running nodes.
 //!
 //! A [`Workload`] plays the applications of all nodes. A [`Driver`] runs it on node handles, with any transport and
-//! storage, and fails if operations stop completing. [`InMemory`] starts nodes for a test.
+//! storage, and fails if operations stop completing. [`InMemory`] starts nodes for a test. Both need the
+//! default feature `nodes`.
 //!
 //! ```
 //! use synod::broadcast::eager::Eager as MyBroadcast;
@@ -24,21 +25,16 @@
 //! ```
 
 mod clients;
-// For rustfmt, which does not look into macros.
-#[cfg(false)]
+#[cfg(feature = "nodes")]
 mod driver;
-#[cfg(false)]
+#[cfg(feature = "nodes")]
 mod in_memory;
 
 pub use clients::{Clients, Operation, Status};
-
-synod::if_nodes! {
-    mod driver;
-    mod in_memory;
-
-    pub use driver::{Driver, Error};
-    pub use in_memory::InMemory;
-}
+#[cfg(feature = "nodes")]
+pub use driver::{Driver, Error};
+#[cfg(feature = "nodes")]
+pub use in_memory::InMemory;
 
 /// The applications of all nodes, for actors with requests `R` and indications `I`.
 ///

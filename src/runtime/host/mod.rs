@@ -91,7 +91,7 @@ mod identity;
 mod initial_value;
 mod invariants;
 mod members;
-#[cfg(all(test, checkers))]
+#[cfg(all(test, feature = "check"))]
 mod model;
 mod reconciler;
 mod record;

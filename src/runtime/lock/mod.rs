@@ -29,7 +29,7 @@ mod claim;
 mod guard;
 mod handle;
 mod listing;
-#[cfg(all(test, checkers))]
+#[cfg(all(test, feature = "check"))]
 mod model;
 mod mutex;
 

@@ -33,7 +33,7 @@
 
 #![doc(alias("batch validation", "serial order"))]
 
-#[cfg(all(test, checkers))]
+#[cfg(all(test, feature = "check"))]
 mod tests;
 
 use super::{Expectation, Transaction};

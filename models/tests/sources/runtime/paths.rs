@@ -187,7 +187,7 @@ fn paths_are_found_in_production_code_alone() {
             let _ = ('"', '\'', "crate::in_text \" ", r#"" crate::in_raw_text"#);
             fs::read(child::g::<u8>(Renamed::new()))
         }
-        #[cfg(all(test, checkers))]
+        #[cfg(all(test, feature = "check"))]
         mod model { use crate::in_tests; }
     "##;
     let module = Module::new("crate::outer::inner", source);

@@ -17,7 +17,7 @@
 
 mod exchange;
 mod list;
-#[cfg(all(test, checkers))]
+#[cfg(all(test, feature = "check"))]
 mod model;
 
 pub(super) use exchange::{Hearing, Standing};

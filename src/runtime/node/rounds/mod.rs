@@ -15,7 +15,7 @@
 //! actor; the systems in `model.rs` check Raft with such crashes.
 
 mod gate;
-#[cfg(all(test, checkers))]
+#[cfg(all(test, feature = "check"))]
 mod model;
 mod pace;
 #[cfg(test)]

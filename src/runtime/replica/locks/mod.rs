@@ -13,6 +13,6 @@ mod relay;
 pub mod timers;
 
 pub(in crate::runtime) use super::machine::locks::{queues::Queues, table::Table, tokens::MAX_FLOOR};
-#[cfg(all(test, checkers))]
+#[cfg(all(test, feature = "check"))]
 pub(in crate::runtime) use super::values::lock::Operation;
 pub(in crate::runtime) use super::values::lock::{Change, Claim, Command};

@@ -10,7 +10,7 @@
 //! A replica that is rolled back withdraws its report before it serves or takes a snapshot. A replica that reaches the
 //! activation from another base, as a later member does, fetches a peer's state.
 
-#[cfg(all(test, checkers))]
+#[cfg(all(test, feature = "check"))]
 mod model;
 
 use crate::quorum::ProcessSet;

@@ -14,7 +14,7 @@
 //!
 //! These rules need neither the host nor the transport, which learn of a new holder later than the log does.
 
-#[cfg(all(test, checkers))]
+#[cfg(all(test, feature = "check"))]
 mod model;
 mod rules;
 
