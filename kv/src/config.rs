@@ -15,6 +15,7 @@ use synod::runtime::store::Owner;
 use synod::runtime::store::disk::{Fault, owner_of};
 use synod::service::key_value::keyspace::HISTORY;
 use synod::stateright::actor::Id;
+use synod_platform::files::check_path;
 use synod_platform::memory;
 
 /// The settings of a node of the service.
@@ -113,7 +114,7 @@ impl Application {
             ("tls.certificate", self.tls.as_ref().map(|tls| &tls.certificate)),
             ("tls.key", self.tls.as_ref().map(|tls| &tls.key)),
         ] {
-            path.map_or(Ok(()), |path| synod_platform::toml::check_path(path, Some(file)))
+            path.map_or(Ok(()), |path| check_path(path, Some(file)))
                 .map_err(|reason| format!("application.{key}: {reason}"))?;
         }
         let path = |path: &PathBuf| beside(file, path);

@@ -1,12 +1,13 @@
 //! Parses command-line amounts: counts, sizes and durations. Rejects zero and implausibly large values.
 
+use bytesize::ByteSize;
 use std::num::NonZeroUsize;
 use std::time::Duration;
 
 /// The largest number of threads: more of them only slow one another down.
 const THREADS_MAX: usize = 512;
 /// The largest amount of memory, 1 PiB: the search could not address more states.
-const MEMORY_MAX: f64 = (1u64 << 50) as f64;
+const MEMORY_MAX: u64 = 1 << 50;
 const TIME_MAX: Duration = Duration::from_secs(366 * 24 * 60 * 60);
 
 /// Parses a number of threads.
@@ -29,45 +30,26 @@ pub fn reach(text: &str) -> Result<usize, String> {
     usize::try_from(whole(text)?).map_err(|_| format!("must be at most {}", usize::MAX))
 }
 
-/// Parses an amount of memory with its unit, and returns it in bytes.
+/// Parses an amount of memory, such as `2GiB` or `500MB`, and returns it in bytes.
 pub fn memory(text: &str) -> Result<u64, String> {
-    let (number, unit) = split(text);
-    let unit = match unit.to_ascii_lowercase().as_str() {
-        "kib" => 1u64 << 10,
-        "mib" => 1 << 20,
-        "gib" => 1 << 30,
-        "" => return Err("missing unit: use KiB, MiB or GiB".to_string()),
-        _ => return Err(format!("unknown unit \"{unit}\": use KiB, MiB or GiB")),
-    };
-    let bytes = decimal(number)? * unit as f64;
-    if bytes > MEMORY_MAX {
-        return Err("must be at most 1048576GiB".to_string());
-    }
-    match bytes as u64 {
+    let size = text.parse::<ByteSize>().map_err(|_| "must be a number with a unit, such as KiB, MiB or GiB")?;
+    match size.as_u64() {
         0 => Err("must be greater than 0".to_string()),
+        bytes if bytes > MEMORY_MAX => Err("must be at most 1048576GiB".to_string()),
         bytes => Ok(bytes),
     }
 }
 
 /// Parses a time, in seconds or with its unit.
 pub fn time(text: &str) -> Result<Duration, String> {
-    let (number, unit) = split(text);
-    let unit = match unit {
-        "" | "s" => 1.0,
-        "ms" => 0.001,
-        "m" | "min" => 60.0,
-        "h" => 3600.0,
-        _ => return Err(format!("unknown unit \"{unit}\": use ms, s, min or h")),
-    };
-    let time = Duration::try_from_secs_f64(decimal(number)? * unit).map_err(|_| NO_TIME.to_string())?;
-    match time {
+    let unit = if text.contains(char::is_alphabetic) { "" } else { "s" };
+    let time = humantime::parse_duration(&format!("{text}{unit}"));
+    match time.map_err(|_| "must be a number with a unit, such as ms, s, min or h")? {
         Duration::ZERO => Err("must be greater than 0".to_string()),
-        time if time > TIME_MAX => Err(NO_TIME.to_string()),
+        time if time > TIME_MAX => Err("must be at most 8784h (366 days)".to_string()),
         time => Ok(time),
     }
 }
-
-const NO_TIME: &str = "must be at most 8784h (366 days)";
 
 /// Parses a count that must be at least 1.
 pub fn positive(text: &str) -> Result<u64, String> {
@@ -86,18 +68,6 @@ pub fn whole(text: &str) -> Result<u64, String> {
     digits.parse().map_err(|_| format!("must be at most {}", u64::MAX))
 }
 
-/// Parses a number that may have a fraction.
-fn decimal(text: &str) -> Result<f64, String> {
-    let plain = text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');
-    text.parse().ok().filter(|_| plain).ok_or_else(|| "must be a non-negative number".to_string())
-}
-
-/// Splits a text into the number at its beginning and the rest.
-fn split(text: &str) -> (&str, &str) {
-    let end = text.find(|c: char| c.is_ascii_alphabetic()).unwrap_or(text.len());
-    (text[..end].trim(), &text[end..])
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -112,6 +82,10 @@ mod tests {
         assert_eq!(memory("20480KiB"), Ok(20 << 20));
         assert_eq!(memory("150mib"), Ok(150 << 20));
         assert_eq!(memory("1.5 GiB"), Ok(3 << 29));
+        assert_eq!(memory("2GB"), Ok(2_000_000_000));
+        assert_eq!(time("0.5"), Ok(Duration::from_millis(500)));
+        assert_eq!(time("5m"), Ok(Duration::from_secs(300)));
+        assert_eq!(time("10 s"), Ok(Duration::from_secs(10)));
         assert_eq!(time("90"), Ok(Duration::from_secs(90)));
         assert_eq!(time("1.5min"), Ok(Duration::from_secs(90)));
         assert_eq!(time("250ms"), Ok(Duration::from_millis(250)));
@@ -135,10 +109,10 @@ mod tests {
         for text in ["", "-1", "0x7", "1.5", "dice", "18446744073709551616"] {
             assert!(whole(text).is_err(), "{text}");
         }
-        for text in ["", "7", "7MB", "9999999999GiB", "-4GiB", "nanGiB", "infGiB", "1e9GiB", "GiB", "1.2.3GiB"] {
+        for text in ["", "7 apples", "9999999999GiB", "-4GiB", "nanGiB", "infGiB", "1e9GiB", "GiB", "1.2.3GiB"] {
             assert!(memory(text).is_err(), "{text}");
         }
-        for text in ["", "soon", "5d", "-1s", "99999999h", "1e400s"] {
+        for text in ["", "soon", "5x", "1h 30", "-1s", "99999999h", "1e400s"] {
             assert!(time(text).is_err(), "{text}");
         }
         assert!(positive("18446744073709551616").is_err());

@@ -50,7 +50,7 @@ fn read(args: &args::Join) -> Result<Vec<Line>, Refusal> {
     let standard_input = [PathBuf::from("-")];
     for file in if args.files.is_empty() { &standard_input } else { args.files.as_slice() } {
         match file.as_os_str() == "-" {
-            true => lines_of("standard input", text::decode(&mut io::stdin()), &mut lines)?,
+            true => lines_of("standard input", io::read_to_string(text::stream(io::stdin())), &mut lines)?,
             false => lines_of(&file.display().to_string(), text::read(file), &mut lines)?,
         }
     }

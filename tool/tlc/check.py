@@ -43,7 +43,6 @@ import subprocess
 import tempfile
 import time
 import tomllib
-import unicodedata
 import zipfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -101,19 +100,12 @@ def table(value, place):
     return value
 
 
-def unusual_character(text: str, error: str) -> str:
-    """Names the character at the place of a TOML error if it is not ASCII, since it may be invisible."""
-    place = re.search(r"at line (\d+), column (\d+)", error)
-    found = text.split("\n")[int(place[1]) - 1][int(place[2]) - 1 :][:1] if place else ""
-    return "" if found.isascii() else f"; found U+{ord(found):04X} ({unicodedata.name(found, 'unnamed').lower()})"
-
-
 def read_manifest(manifest):
     """Yields the runs of a manifest, each with what it inherits from its specification."""
     try:
         specs = tomllib.loads(read(manifest))
     except tomllib.TOMLDecodeError as error:
-        refuse(f"{manifest}: {error}{unusual_character(read(manifest), str(error))}")
+        refuse(f"{manifest}: {error}")
     for spec, shared in specs.items():
         runs = table(shared, f"{manifest}: {spec}").pop("run", {})
         for name, own in table(runs, f"{manifest}: {spec}.run").items():

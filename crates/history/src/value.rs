@@ -27,6 +27,16 @@ impl Value {
         Value::Set(elements.into())
     }
 
+    /// Returns `true` if any text in the value contains `character`.
+    pub fn contains(&self, character: char) -> bool {
+        match self {
+            Value::Nil | Value::Integer(_) => false,
+            Value::Text(text) | Value::Literal(text) => text.contains(character),
+            Value::List(elements) | Value::Set(elements) => elements.iter().any(|it| it.contains(character)),
+            Value::Map(entries) => entries.iter().any(|(key, it)| key.contains(character) || it.contains(character)),
+        }
+    }
+
     /// Returns the elements of a list or set. `nil` has none.
     pub fn elements(&self) -> Option<&[Value]> {
         match self {

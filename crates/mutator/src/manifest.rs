@@ -24,7 +24,7 @@ impl Manifest {
         let path = directory.join("Cargo.toml");
         let unreadable = |why: &str| format!("cannot read {}: {why}", path.display());
         let text = fs::read_to_string(&path).map_err(|error| unreadable(&error.to_string()))?;
-        let table = text.trim_start_matches('\u{feff}').parse::<Table>().map_err(|it| unreadable(it.message()))?;
+        let table = text.parse::<Table>().map_err(|it| unreadable(it.message()))?;
         Ok(Manifest { directory: directory.to_path_buf(), table })
     }
 

@@ -1,7 +1,6 @@
 //! Finds a module's source files: its own and those of its submodules.
 
 use crate::mirror::normalize;
-use std::fs;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use syn::ext::IdentExt;
@@ -45,7 +44,7 @@ impl Source {
     }
 
     pub(crate) fn parse(path: PathBuf, text: &str) -> Result<Source, String> {
-        let mut text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+        let mut text = text.replace("\r\n", "\n");
         // The parser would strip a shebang line, and shift all offsets.
         if text.starts_with("#!/") {
             text.replace_range(..2, "//");
@@ -93,7 +92,7 @@ impl Reader<'_> {
         if self.sources.iter().any(|source| source.path == path) {
             return Ok(());
         }
-        let text = fs::read_to_string(self.project.join(&path));
+        let text = synod_platform::text::read(&self.project.join(&path));
         let text = text.map_err(|error| format!("cannot read {}: {error}", path.display()))?;
         let source = Source::parse(path, &text)?;
         let mut declared = Vec::new();
@@ -174,6 +173,7 @@ pub fn one_line(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::fs;
 
     #[test]
     fn the_files_of_an_algorithm_are_those_that_it_declares() {

@@ -10,8 +10,8 @@
 //! Under `ulimit -d` or `ulimit -v`, a single allocation beyond the limit aborts the process, even if its pages are
 //! never used. A search therefore also ends when its collections could no longer double.
 
+use crate::mapped;
 use crate::memory;
-use crate::status::Status;
 use crate::time::Instant;
 use crate::ulimit::{self, Headroom};
 use std::cell::Cell;
@@ -180,7 +180,7 @@ impl Baseline {
 /// Returns the resident memory, if possible without mapped files. A large program's code becomes resident as it runs,
 /// but that is page cache.
 fn resident_data() -> Option<u64> {
-    Status::read().bytes("RssAnon:").or_else(memory::resident)
+    if cfg!(target_os = "linux") { mapped::read().map(|mapped| mapped.anonymous) } else { memory::resident() }
 }
 
 /// Returns the most threads with which a search may start: they may take a quarter of what the ulimits leave.

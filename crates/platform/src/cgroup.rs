@@ -1,6 +1,6 @@
 //! The memory limits of Linux's control groups, version 1 or 2.
 //!
-//! sysinfo reads only the root group, so it would miss the limit of a systemd service.
+//! Before 0.39, which needs Rust 1.95, sysinfo reads only the root group. It would miss the limit of a systemd service.
 
 use std::fs;
 use std::path::Path;

@@ -1,8 +1,9 @@
-//! The limit on open files, and the files that operating systems leave in directories.
+//! The limit on open files, the files that operating systems leave in directories, and valid paths.
 
 #[cfg(unix)]
 use nix::sys::resource::{RLIM_INFINITY, Resource, getrlimit, setrlimit};
 use std::ffi::OsStr;
+use std::path::Path;
 
 /// Returns how many files and sockets this process may have open, or `None` if there is no limit.
 pub fn open_limit() -> Option<usize> {
@@ -41,9 +42,34 @@ pub fn is_system_entry(name: &OsStr) -> bool {
         || LINUX.iter().chain(&MACOS).chain(&WINDOWS).any(|known| name.eq_ignore_ascii_case(known))
 }
 
+/// Refuses a path of the TOML file `config` that has a control character, such as the line break in `"data\node0"`.
+///
+/// A path that exists, in the working directory or beside `config`, is accepted, because it may hold a node's data.
+pub fn check_path(path: &Path, config: Option<&Path>) -> Result<(), String> {
+    let exists = || path.exists() || config.and_then(Path::parent).is_some_and(|base| base.join(path).exists());
+    if path.to_string_lossy().contains(char::is_control) && !exists() {
+        return Err(format!(
+            "{path:?} contains a control character; in double quotes a backslash starts an escape, so write a path \
+             with / or in single quotes"
+        ));
+    }
+    Ok(())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[cfg(unix)]
+    #[test]
+    fn a_path_with_a_line_break_is_accepted_only_if_it_exists() {
+        let directory = tempfile::tempdir().unwrap();
+        let config = directory.path().join("node.toml");
+        let path = Path::new("data\node0");
+        assert!(check_path(path, Some(&config)).unwrap_err().starts_with(r#""data\node0" contains"#));
+        std::fs::create_dir(directory.path().join(path)).unwrap();
+        assert_eq!(check_path(path, Some(&config)), Ok(()));
+    }
 
     #[test]
     fn a_users_hidden_files_are_not_system_entries() {

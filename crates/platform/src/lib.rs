@@ -5,9 +5,8 @@
 pub mod budget;
 mod cgroup;
 pub mod files;
+mod mapped;
 pub mod memory;
-mod status;
 pub mod text;
 pub mod time;
-pub mod toml;
 mod ulimit;

@@ -32,14 +32,13 @@ pub fn available_physical() -> u64 {
     cgroup::enclosing().into_iter().map(|group| group.available).fold(available, u64::min)
 }
 
-/// Returns the resident memory of this process, if the operating system reports it. On Linux without `/proc`, this is
-/// the peak so far.
+/// Returns the resident memory of this process, if the operating system reports it.
 pub fn resident() -> Option<u64> {
     #[cfg(target_arch = "wasm32")]
     let bytes = Some(core::arch::wasm32::memory_size::<0>() as u64 * 65_536);
     #[cfg(not(target_arch = "wasm32"))]
     let bytes = memory_stats::memory_stats().map(|stats| stats.physical_mem as u64);
-    bytes.or_else(without_proc::peak_resident)
+    bytes
 }
 
 /// Returns the resident memory of the process with this ID, if it exists and the operating system reports it.
@@ -57,7 +56,7 @@ fn machine() -> System {
 }
 
 fn total(machine: &System) -> u64 {
-    reported(machine.total_memory()).or_else(without_proc::total).unwrap_or(ASSUMED)
+    reported(machine.total_memory()).or_else(installed).unwrap_or(ASSUMED)
 }
 
 /// sysinfo returns zero for what it cannot read.
@@ -65,31 +64,13 @@ fn reported(bytes: u64) -> Option<u64> {
     (bytes > 0).then_some(bytes)
 }
 
-/// On Linux, both libraries read `/proc`, which a chroot or systemd's `ProcSubset` may hide.
-#[cfg(target_os = "linux")]
-mod without_proc {
-    use nix::sys::resource::{UsageWho, getrusage};
-    use nix::unistd::{SysconfVar, sysconf};
-
-    pub fn total() -> Option<u64> {
-        let number = |name| u64::try_from(sysconf(name).ok()??).ok();
-        number(SysconfVar::_PHYS_PAGES)?.checked_mul(number(SysconfVar::PAGE_SIZE)?)
-    }
-
-    pub fn peak_resident() -> Option<u64> {
-        u64::try_from(getrusage(UsageWho::RUSAGE_SELF).ok()?.max_rss()).ok()?.checked_mul(1024)
-    }
-}
-
-#[cfg(not(target_os = "linux"))]
-mod without_proc {
-    pub fn total() -> Option<u64> {
-        None
-    }
-
-    pub fn peak_resident() -> Option<u64> {
-        None
-    }
+/// Asks the kernel for the machine's memory. systemd's `ProcSubset` hides `/proc/meminfo` from a service, whose quota
+/// would then follow [`ASSUMED`]. That file comes first, because some containers show their limit only there.
+fn installed() -> Option<u64> {
+    #[cfg(target_os = "linux")]
+    return nix::sys::sysinfo::sysinfo().ok().map(|machine| machine.ram_total());
+    #[cfg(not(target_os = "linux"))]
+    None
 }
 
 #[cfg(test)]
@@ -102,11 +83,10 @@ mod tests {
     fn all_amounts_are_in_bytes() {
         let _held = std::hint::black_box(vec![1_u8; ALLOCATED as usize]);
         let total = reported(machine().total_memory()).expect("the machine reports its memory");
-        let mut amounts = vec![resident(), resident_of(std::process::id()), Some(available()), Some(limit())];
+        let amounts = [resident(), resident_of(std::process::id()), Some(available()), Some(limit())];
         if cfg!(target_os = "linux") {
-            amounts.push(without_proc::peak_resident());
             // A container may show less in `/proc` than its host has.
-            assert!((total / 2..total * 1000).contains(&without_proc::total().unwrap()));
+            assert!((total / 2..total * 1000).contains(&installed().unwrap()));
         }
         let is_plausible = |bytes: &Option<u64>| bytes.is_some_and(|bytes| (ALLOCATED / 2..=total).contains(&bytes));
         assert!(amounts.iter().all(is_plausible), "{amounts:?} of {total}");

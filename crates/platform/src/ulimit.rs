@@ -2,8 +2,7 @@
 //!
 //! The kernel compares them with what a process has mapped, which can be far more than what is resident.
 
-use crate::memory;
-use crate::status::Status;
+use crate::mapped;
 
 /// The bytes that this process may still map, for each limit that is set.
 #[derive(Clone, Copy, Debug)]
@@ -31,12 +30,11 @@ pub fn headroom() -> Headroom {
     if limits.least().is_none() {
         return limits;
     }
-    let status = Status::read();
-    let left = |limit: Option<u64>, label| {
-        let mapped = status.bytes(label).or_else(memory::resident).unwrap_or(0);
-        limit.map(|limit| limit.saturating_sub(mapped))
-    };
-    Headroom { data: left(limits.data, "VmData:"), addresses: left(limits.addresses, "VmSize:") }
+    let mapped = mapped::read().unwrap_or_default();
+    Headroom {
+        data: limits.data.map(|limit| limit.saturating_sub(mapped.data)),
+        addresses: limits.addresses.map(|limit| limit.saturating_sub(mapped.total)),
+    }
 }
 
 #[cfg(target_os = "linux")]

@@ -68,8 +68,7 @@ impl Plan {
         let plan: Self = toml::from_str(&text).map_err(|error| {
             let offset = error.span().map_or(0, |span| span.start);
             let line = text[..offset].matches('\n').count() + 1;
-            Error::new(synod_platform::toml::explain(&text, offset, error.message()))
-                .at(|| format!("{}:{line}", path.display()))
+            Error::new(error.message()).at(|| format!("{}:{line}", path.display()))
         })?;
         let plan = Self { module: module.into(), ..plan };
         if plan.theorems.is_empty() { plan.fail("`theorems` must name at least one formula") } else { Ok(plan) }

@@ -19,7 +19,7 @@ pub struct Text {
 
 impl Text {
     pub fn new(source: &str) -> Self {
-        let source = source.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
+        let source = source.replace("\r\n", "\n").replace('\r', "\n");
         let mut characters = Vec::with_capacity(source.len());
         let mut line_starts = vec![0];
         for character in source.chars() {

@@ -11,10 +11,8 @@ use axum::http::{HeaderMap, StatusCode};
 use http_body_util::BodyExt;
 use std::sync::Arc;
 use std::time::Duration;
+use synod_platform::text::mark_length;
 use tokio::time::{Instant, timeout, timeout_at};
-
-/// The byte order mark, with which a text file may start.
-const MARK: &[u8] = "\u{feff}".as_bytes();
 
 /// The most values that a JSON body may have. Parsed values can be 50 times as large as their text.
 const JSON_VALUES_MAX: usize = 2048;
@@ -55,7 +53,7 @@ impl Bodies {
             );
             return Err(refuse(StatusCode::PAYLOAD_TOO_LARGE, &why));
         }
-        Ok(if text.starts_with(MARK) { text.slice(MARK.len()..) } else { text })
+        Ok(text.slice(mark_length(&text)..))
     }
 
     async fn read(&self, what: &str, request: Request) -> Result<Bytes, Refused> {

@@ -49,6 +49,7 @@ pub async fn status<K: Backend>(State(Context { backend, integrity, .. }): State
 
 /// Returns the Prometheus metrics of all nodes in the process.
 pub async fn metrics<K: Backend>(State(Context { metrics, .. }): State<Context<K>>) -> Response {
+    crate::log::count_dropped();
     ([(CONTENT_TYPE, "text/plain; version=0.0.4")], metrics.render()).into_response()
 }
 

@@ -21,7 +21,9 @@ fn a_node_serves_and_stops_while_its_log_is_blocked() {
     let address = node.address().expect("it serves");
     let drops_lines = (0..1_000).any(|_| {
         (0..100).for_each(|_| until("a write succeeds", || write(address, "a", "1").then_some(())));
-        metrics(address).contains("\nsynod_log_lines_dropped_total ")
+        metrics(address)
+            .lines()
+            .any(|line| line.strip_prefix("synod_log_lines_dropped_total ").is_some_and(|it| it != "0"))
     });
     assert!(drops_lines);
     assert!(is_healthy(address) && write(address, "a", "2"));

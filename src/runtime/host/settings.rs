@@ -224,10 +224,9 @@ impl Members {
 }
 
 pub(super) fn to_hex(bytes: &[u8]) -> Value {
-    String::from_iter(bytes.iter().map(|byte| format!("{byte:02x}"))).into()
+    hex::encode(bytes).into()
 }
 
 pub(super) fn from_hex(text: &Value) -> Option<Vec<u8>> {
-    let pairs = text.as_str()?.as_bytes().chunks(2);
-    pairs.map(|pair| u8::from_str_radix(str::from_utf8(pair).ok()?, 16).ok()).collect()
+    hex::decode(text.as_str()?).ok()
 }

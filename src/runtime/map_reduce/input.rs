@@ -11,11 +11,10 @@ use std::io::{self, BufRead, BufReader, ErrorKind, Read};
 use std::num::NonZeroU64;
 use std::ops::Range;
 use std::path::PathBuf;
+use synod_platform::text::mark_length;
 
 /// The length of the longest line, in bytes, including its line ending.
 pub const LINE_BYTES_MAX: usize = 16 << 20;
-
-const BYTE_ORDER_MARK: &[u8] = b"\xEF\xBB\xBF";
 
 pub(super) const MIXED: &str = "the file has both appended records and other data: write it in one way only";
 
@@ -125,8 +124,10 @@ impl Split {
 
     /// Passes on a line without its ending and any byte order mark, and moves `offset` past it.
     fn visit(&self, mut raw: &[u8], offset: &mut u64, visit: Visit<'_>) -> io::Result<()> {
-        if *offset == 0 && raw.starts_with(BYTE_ORDER_MARK) {
-            (raw, *offset) = (&raw[BYTE_ORDER_MARK.len()..], BYTE_ORDER_MARK.len() as u64);
+        if *offset == 0 {
+            let mark = mark_length(raw);
+            raw = &raw[mark..];
+            *offset = mark as u64;
         }
         if !raw.is_empty() {
             let line = raw.strip_suffix(b"\r\n").or(raw.strip_suffix(b"\n")).unwrap_or(raw);

@@ -205,11 +205,7 @@ impl Config {
             file: file.map(Path::to_path_buf),
             line: error.span().map(|span| line(text, span.start)),
             key,
-            reason: synod_platform::toml::explain(
-                text,
-                error.span().map_or(0, |span| span.start),
-                &in_words(&error.message().lines().collect::<Vec<_>>().join(", ")),
-            ),
+            reason: in_words(&error.message().lines().collect::<Vec<_>>().join(", ")),
         };
         let document = toml::Deserializer::parse(text).map_err(|error| invalid(None, &error))?;
         let config: Config = serde_path_to_error::deserialize(document).map_err(|error| {

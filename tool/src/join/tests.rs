@@ -43,7 +43,7 @@ fn walked(names: &[&str], walks: u64, sharding: Sharding) -> (Exit, String) {
 
 fn joined(text: &str) -> Result<(Exit, String, String), String> {
     let mut lines = Vec::new();
-    lines_of("shares", synod_platform::text::decode(&mut text.as_bytes()), &mut lines).map_err(|refusal| refusal.0)?;
+    lines_of("shares", synod_platform::text::decode(text.as_bytes()), &mut lines).map_err(|refusal| refusal.0)?;
     let (exit, text, remarks) = Output::of(|out| join(&lines, out));
     exit.map(|exit| (exit, text, remarks)).map_err(|refusal| refusal.0)
 }
@@ -150,7 +150,7 @@ fn input_may_have_a_bom_and_crlf_but_must_come_from_shards() {
     let (first, second) = (1..=2)
         .map(|number| simulated(&["flood/holds"], 4, 1, sharding(&format!("{number}/2"))).1)
         .fold((String::new(), String::new()), |(_, first), second| (first, second));
-    let saved = format!("\u{feff}{first}\n\u{feff}{second}\n \n").replace('\n', "\r\n");
+    let saved = format!("\u{feff}{first}\n{second}\n \n").replace('\n', "\r\n");
     assert_eq!(joined(&saved), joined(&format!("{first}{second}")));
     let alone = simulated(&["flood/holds"], 4, 1, Sharding::default()).1;
     let why = "shares, line 1 has no shard information; produce the input with --shard and --json";

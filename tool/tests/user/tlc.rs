@@ -86,7 +86,7 @@ fn a_mistake_is_named() {
 
 #[test]
 #[ignore = "needs Python and Java"]
-fn files_may_be_utf16_and_a_no_break_space_is_named() {
+fn files_may_be_utf16_and_a_syntax_error_has_its_position() {
     let directory = tempfile::tempdir().unwrap();
     for (name, text) in [("Senders.tla", SENDERS), ("manifest.toml", &format!("[Senders.run.MC]\n{BOUNDED}"))] {
         let utf16 = Vec::from_iter(format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes));
@@ -94,5 +94,5 @@ fn files_may_be_utf16_and_a_no_break_space_is_named() {
     }
     let (exit, text, errors) = run(Algorithm::new("flood"), &["tlc", "--dir", directory.path().to_str().unwrap()]);
     expect((exit, text + &errors), Exit::Fine, &["distinct 4"]);
-    expect(with_run("distinct =\u{a0}4", &[]), Exit::Usage, &["no-break space"]);
+    expect(with_run("distinct =\u{a0}4", &[]), Exit::Usage, &["manifest.toml", "column 11"]);
 }

@@ -7,7 +7,7 @@ use super::syntax::{END, MAX_EVENT_BYTES, Reader, parse, too_large};
 use serde::{Deserialize, Serialize};
 use std::io::{BufRead, BufReader, Cursor, Read};
 use synod_platform::budget::Budget;
-use synod_platform::text::Decoder;
+use synod_platform::text::stream;
 
 /// The number of bytes from which the format is detected.
 const SAMPLE: u64 = 64 << 10;
@@ -57,18 +57,32 @@ pub fn for_each(
     format: Option<Format>,
     sink: &mut dyn FnMut(usize, Entry) -> Result<(), String>,
 ) -> Result<(), String> {
-    let mut input = Box::new(Decoder::new(input).map_err(|error| error.to_string())?);
+    let mut input = Box::new(stream(input));
     let mut sample = Vec::new();
     input.by_ref().take(SAMPLE).read_to_end(&mut sample).map_err(|error| error.to_string())?;
     let input = with_line_feeds(&mut sample, input);
     let format = format.unwrap_or_else(|| detect(&sample));
     let input = BufReader::with_capacity(SAMPLE as usize, Cursor::new(sample).chain(input));
     let mut line = 0;
+    let sink = &mut |line, entry| sink(line, without_replacements(entry)?);
     let result = match format {
         Format::Edn | Format::Json => maps(Reader::new(input, format == Format::Json), &mut line, sink),
         Format::Text | Format::Log => rows(input, format, &mut line, sink),
     };
     result.map_err(|why| format!("line {line}: {why}"))
+}
+
+/// Refuses an event in which U+FFFD may stand for invalid text, because two different values could then look equal.
+fn without_replacements(entry: Entry) -> Result<Entry, String> {
+    let has_replacement = |value: &Value| value.contains(char::REPLACEMENT_CHARACTER);
+    if let Ok((process, event)) = &entry
+        && [process, &event.value].into_iter().chain(&event.key).any(has_replacement)
+    {
+        return Err("the event has U+FFFD, which replaces invalid text, so different values may look equal; record \
+                    such values as numbers or in hexadecimal"
+            .to_string());
+    }
+    Ok(entry)
 }
 
 fn detect(sample: &[u8]) -> Format {

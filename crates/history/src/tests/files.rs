@@ -101,6 +101,28 @@ fn values_are_equal_only_if_they_mean_the_same() {
 }
 
 #[test]
+fn invalid_utf16_is_refused_wherever_it_could_merge_two_values() {
+    // Each `?` becomes an unpaired surrogate.
+    let damaged = |text: &str| {
+        let units = "\u{feff}".encode_utf16().chain(text.encode_utf16());
+        let units = units.map(|unit| if unit == u16::from(b'?') { 0xD800 } else { unit });
+        operations(&Vec::from_iter(units.flat_map(u16::to_le_bytes))[..])
+    };
+    for event in [
+        r#"{:process 0 :type :invoke :f :write :value "?"}"#,
+        r#"{:process 0 :type :invoke :f :write :value [1 {:a #{:b?}}]}"#,
+        r#"{"process": 0, "type": "invoke", "f": "write", "key": "?", "value": 1}"#,
+        r#"{:process "?" :type :invoke :f :write :value 1}"#,
+        r#"0 :invoke :write "?""#,
+    ] {
+        let error = damaged(event).expect_err(event);
+        assert!(error.starts_with("line 1: the event has U+FFFD"), "{error}");
+    }
+    let elsewhere = r#"{:process 0 :type :invoke :f :write :value 1 :error "?"} ; ?"#;
+    assert_eq!(damaged(elsewhere), Ok(vec!["write 1 (1, None)".to_string()]));
+}
+
+#[test]
 fn an_error_names_its_line_and_cause() {
     let write = "{:process 0, :type :invoke, :f :write, :value 3}\n";
     let keyed = "{:process 0, :type :invoke, :f :read, :value [1 nil]}\n";

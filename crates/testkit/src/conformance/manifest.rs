@@ -86,8 +86,7 @@ impl Manifest {
         for File { place, text } in files {
             let tables: BTreeMap<String, SpecificationTable> = toml::from_str(&text).map_err(|error| {
                 let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
-                let reason = synod_platform::toml::explain(&text, before.len(), error.message());
-                Error::new(format!("{place}:{}: {reason}", before.matches('\n').count() + 1))
+                Error::new(format!("{place}:{}: {}", before.matches('\n').count() + 1, error.message()))
             })?;
             tables.into_iter().for_each(|(spec, table)| manifest.add(&spec, table));
         }

@@ -64,7 +64,7 @@ pub(super) struct File {
 
 impl File {
     fn new(place: &str, text: &str) -> Self {
-        File { place: place.to_string(), text: text.trim_start_matches('\u{feff}').replace("\r\n", "\n") }
+        File { place: place.to_string(), text: text.replace("\r\n", "\n") }
     }
 
     fn read(path: &Path) -> Result<Self, Error> {

@@ -14,5 +14,5 @@ pub fn read(file: &Path) -> io::Result<String> {
     if bytes.len() as u64 > LIMIT {
         return Err(io::Error::other(format!("the file exceeds the limit of {LIMIT} bytes; check the path")));
     }
-    synod_platform::text::decode(&mut bytes.as_slice())
+    synod_platform::text::decode(&bytes)
 }

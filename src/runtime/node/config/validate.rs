@@ -47,7 +47,7 @@ fn place(address: &str) -> Option<(String, u16)> {
 
 /// Checks that a path can be meant literally.
 fn literal(key: &str, path: &Path, file: Option<&Path>) -> Result<(), ConfigError> {
-    synod_platform::toml::check_path(path, file).map_err(|reason| wrong(key, reason))?;
+    synod_platform::files::check_path(path, file).map_err(|reason| wrong(key, reason))?;
     let Some(Component::Normal(first)) = path.components().next() else { return Ok(()) };
     let first = first.to_string_lossy();
     if first != "~" && !first.starts_with('$') {

@@ -87,7 +87,7 @@ impl Tls {
     /// Returns [`Error::Pem`] if one of them cannot be parsed.
     pub fn from_pem(authorities: &[u8], chain: &[u8], key: &[u8]) -> Result<Self, Error> {
         let names = ["the CA certificates", "the certificate", "the key"].map(str::to_owned);
-        Self::parse([authorities, chain, key].map(|mut bytes| text::decode_lossy(&mut bytes)), names)
+        Self::parse([authorities, chain, key].map(|bytes| Ok(text::decode_lossy(bytes))), names)
     }
 
     fn parse(texts: [std::io::Result<String>; 3], names: [String; 3]) -> Result<Self, Error> {

@@ -6,10 +6,10 @@ use crate::sort::sort_by;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{BufRead, BufReader};
+use std::io::{BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
 use synod_platform::files::is_system_entry;
-use synod_platform::text::Decoder;
+use synod_platform::text::stream;
 
 /// A line whose values are not deserialized yet.
 pub(super) type Raw = Line<Box<RawValue>, Box<RawValue>, Box<RawValue>, Box<RawValue>>;
@@ -116,7 +116,7 @@ pub(super) struct Lines<'l> {
 
 /// A part that is being read.
 struct Reading {
-    text: BufReader<Decoder<File>>,
+    text: BufReader<Box<dyn Read>>,
     place: Place,
 }
 
@@ -165,8 +165,11 @@ impl Lines<'_> {
 
 impl Reading {
     fn open(file: &Path) -> Result<Self, Error> {
-        let opened = File::open(file).and_then(Decoder::new).map_err(|error| unreadable(file, &error))?;
-        Ok(Reading { text: BufReader::new(opened), place: Place { file: file.to_path_buf(), line: 0 } })
+        let opened = File::open(file).map_err(|error| unreadable(file, &error))?;
+        Ok(Reading {
+            text: BufReader::new(Box::new(stream(opened))),
+            place: Place { file: file.to_path_buf(), line: 0 },
+        })
     }
 
     /// Returns the next line, including its terminator if it has one.

@@ -7,7 +7,6 @@ use crate::step::Effects;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
-use std::fmt::Write;
 
 /// Writes a line of actor `A`, with its end of line.
 ///
@@ -33,7 +32,7 @@ pub fn read<T: DeserializeOwned>(value: &RawValue, packed: bool) -> Result<T, St
         return serde_json::from_str(value.get()).map_err(|error| error.to_string());
     }
     let Packed(digits) = serde_json::from_str(value.get()).map_err(|error| error.to_string())?;
-    let bytes = bytes(&digits).ok_or_else(|| "expected an even number of hexadecimal digits".to_string())?;
+    let bytes = hex::decode(&digits).map_err(|_| "expected an even number of hexadecimal digits".to_string())?;
     postcard::from_bytes(&bytes).map_err(|error| error.to_string())
 }
 
@@ -120,16 +119,7 @@ fn packed_out<A: Runnable>(out: &Out<&A::Wire, &A::Indication, &A::Storage>) -> 
 
 fn pack<T: Serialize>(value: &T) -> Packed {
     let bytes = postcard::to_stdvec(value).expect("values that are sent or saved must be serializable");
-    let mut digits = String::with_capacity(2 * bytes.len());
-    for byte in bytes {
-        let _ = write!(digits, "{byte:02x}");
-    }
-    Packed(digits)
-}
-
-fn bytes(digits: &str) -> Option<Vec<u8>> {
-    let pair = |pair: &[u8]| u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok();
-    digits.len().is_multiple_of(2).then(|| digits.as_bytes().chunks(2).map(pair).collect())?
+    Packed(hex::encode(bytes))
 }
 
 #[cfg(test)]
