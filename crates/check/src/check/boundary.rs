@@ -3,14 +3,12 @@
 //! The states outside are not part of the system: a constraint may express an assumption, and then properties need not
 //! hold there. TLC does check them, so the report says what it would find.
 
-use super::common::Common;
+use super::assumptions::{EXCLUDED, VIOLATING};
 use super::conditions::Conditions;
-use super::determinism::refuse_unrepeatable;
-use super::expander::{Expander, Fate};
 use super::hash::{Mix, Set};
 use super::judge::Judge;
-use super::rows::{Mail, Row};
-use super::source::{NumberedStep, Numbers};
+use super::rows::Row;
+use super::source::Numbers;
 use super::visited::Visited;
 use crate::system::{Kind, counted};
 use std::collections::BTreeSet;
@@ -22,9 +20,6 @@ const COUNTED_MAX: usize = 100_000;
 /// A thread forgets the excluded states that it has seen once they take this many bytes. A set that outgrows the CPU
 /// cache costs more than the evaluations that it saves.
 const EXCLUDED_BYTES: usize = 512 << 10;
-
-const EXCLUDED: &str = "excluding ";
-const VIOLATING: &str = ", with violations of ";
 
 /// The excluded states that a thread has seen recently. Several steps lead to each, and one evaluation is enough.
 #[derive(Default)]
@@ -74,36 +69,6 @@ impl Boundary {
     }
 }
 
-/// Returns whether some run leaves the state constraints before a state satisfies the property `goal`. `visited` must
-/// be the result of a complete search. Also returns `true` if a limit is reached.
-pub(super) fn is_left_before_goal(common: &Common<'_>, visited: &Visited, goal: usize) -> bool {
-    const BETWEEN_LIMITS: usize = 1 << 12;
-    let mut expander = Expander::new(common.source);
-    let mut open = Vec::from_iter(expander.begin().and_then(|row| visited.find(row)));
-    let mut seen = Set::from_iter(open.iter().copied());
-    let mut mail = Mail::default();
-    let mut successors = Vec::new();
-    let mut expanded = 0_usize;
-    while let Some(place) = open.pop() {
-        expander.load(visited, place);
-        if expander.holds(goal).unwrap_or_else(|_| refuse_unrepeatable()) {
-            continue;
-        }
-        let mut leaves = false;
-        let note: &mut dyn FnMut(&NumberedStep, Fate) = &mut |_, fate| leaves |= fate == Fate::LeftOut;
-        mail.clear();
-        expander.expand_into(&mut mail, note);
-        expanded += 1;
-        if leaves || (expanded.is_multiple_of(BETWEEN_LIMITS) && !common.allows(0)) {
-            return true;
-        }
-        visited.find_all(&mail, &mut successors);
-        let places = successors.iter().map(|place| place.unwrap_or_else(|| refuse_unrepeatable()));
-        open.extend(places.filter(|place| seen.insert(*place)));
-    }
-    false
-}
-
 /// Returns the assumption that the report lists, if any step leaves a constraint.
 pub(super) fn assumption<'a>(conditions: &Conditions, threads: impl Iterator<Item = &'a Boundary>) -> Option<String> {
     let (mut states, mut broken) = (Set::<u64>::default(), BTreeSet::<usize>::new());
@@ -119,9 +84,4 @@ pub(super) fn assumption<'a>(conditions: &Conditions, threads: impl Iterator<Ite
     let names: Vec<_> = broken.into_iter().map(|index| conditions.name(index)).collect();
     let broken = if names.is_empty() { String::new() } else { format!("{VIOLATING}{}", names.join(" and ")) };
     Some(format!("{EXCLUDED}{count} just outside the constraint{broken}"))
-}
-
-/// Returns the text of an [`assumption`] that names violated invariants.
-pub(super) fn violations(assumption: &str) -> Option<&str> {
-    (assumption.starts_with(EXCLUDED) && assumption.contains(VIOLATING)).then_some(assumption)
 }

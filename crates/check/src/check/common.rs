@@ -7,7 +7,6 @@ use super::memory;
 use super::progress::Reporter;
 use super::report::Limit;
 use super::rows::Quad;
-use super::share::Share;
 use super::source::Source;
 use super::visited::Visited;
 use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, AtomicUsize, Ordering};
@@ -67,8 +66,8 @@ impl<'a> Common<'a> {
     }
 
     /// Compares what random walks have used with the limits. Their states will be stored once more, in levels.
-    pub fn watch(&self, visited: &Visited, share: &Share, depth: usize) {
-        self.generated.store(share.generated, Ordering::Relaxed);
+    pub fn watch(&self, visited: &Visited, generated: u64, depth: usize) {
+        self.generated.store(generated, Ordering::Relaxed);
         self.watch_limits(visited, depth);
         self.allows(visited.bytes());
         // The table of a walk grows unasked, and so do the table and the arena of the second copy.

@@ -1,6 +1,7 @@
 //! Finds a small set of runs that together take every kind of step of a system.
 
 use super::common::Common;
+use super::engine::search_then;
 use super::expander::Expander;
 use super::hash::Map;
 use super::paths::shortest_run;
@@ -10,7 +11,7 @@ use super::report::{Limit, Report, Verdict};
 use super::share::Explored;
 use super::source::{NumberedStep, Reduction, Source, Values};
 use super::visited::Place;
-use super::{Check, Options, search_then};
+use super::{Check, Options};
 use crate::event::{Data, Module};
 use crate::sort::sort_by;
 use crate::system::structure::Value;

@@ -52,6 +52,7 @@
 #![doc(alias = "model checker", alias = "model checking")]
 
 mod arena;
+mod assumptions;
 mod barrier;
 mod boundary;
 mod claims;
@@ -62,8 +63,10 @@ mod cover;
 mod dead;
 mod determinism;
 mod direct;
+mod engine;
 mod expander;
 mod findings;
+mod goals;
 mod growth;
 mod hash;
 mod hash_order;
@@ -116,17 +119,12 @@ pub use stateright::{History, Shareable};
 pub use subject::{Inside, Subject};
 pub use vacuity::Vacuity;
 
-use crate::system::{Kind, Reads};
-use common::Common;
-use findings::Findings;
-use liveness::Finding;
-use refused::{refuse, unless_refused};
-use selection::{Scope, Selection};
-use share::{Explored, Share};
-use source::Source;
+use crate::system::Reads;
+use engine::{explore, explore_at_random};
+use refused::unless_refused;
+use selection::Scope;
 use std::num::NonZeroUsize;
 use subject::Form;
-use synod_platform::time::Instant;
 
 /// Prepares a check of `subject`. The methods of [`Check`] set options and expectations, and run it.
 pub fn check<S: Subject>(subject: &S) -> Check<'_, S> {
@@ -408,131 +406,5 @@ fn assert_counts(report: &Report, unique: Option<u64>, generated: Option<u64>) {
     }
     if let Some(generated) = generated {
         assert!(report.generated == generated, "expected {generated} generated, but {report}");
-    }
-}
-
-fn explore(source: &dyn Source, options: &Options, scope: &Scope, skips_boundary: bool) -> Report {
-    search(source, options, scope, skips_boundary).2
-}
-
-/// Searches for all properties, and passes the states and the report to `then`.
-fn search_then<T>(
-    source: &dyn Source,
-    options: &Options,
-    skips_boundary: bool,
-    then: impl FnOnce(&Common<'_>, &Explored, Report) -> T,
-) -> T {
-    let (common, explored, report) = search(source, options, &Scope::default(), skips_boundary);
-    then(&common, &explored, report)
-}
-
-fn search<'a>(
-    source: &'a dyn Source,
-    options: &'a Options,
-    scope: &Scope,
-    skips_boundary: bool,
-) -> (Common<'a>, Explored, Report) {
-    refuse_nonsense(source);
-    let started = Instant::now();
-    let mut common = Common::new(source, options, options.thread_count());
-    common.skips_boundary = skips_boundary;
-    let selection = Selection::apply(scope, &mut common.conditions);
-    let explored = common.explore(&selection);
-    let report = report(&common, &selection, &explored, started);
-    (common, explored, report)
-}
-
-fn explore_at_random(source: &dyn Source, options: &Options, scope: &Scope, walks: Walks) -> Report {
-    refuse_nonsense(source);
-    let started = Instant::now();
-    let mut common = Common::new(source, options, 1);
-    let selection = Selection::apply(scope, &mut common.conditions);
-    let (explored, walked) = walk::walk(&common, &selection, walks);
-    Report { walked: Some(walked), ..report(&common, &selection, &explored, started) }
-}
-
-fn refuse_nonsense(source: &dyn Source) {
-    let of_rules = source.rules().contradiction().map(str::to_string);
-    if let Some(why) = of_rules.or_else(|| source.reduction().contradiction(source.rules(), &source.conditions())) {
-        refuse(why, "");
-    }
-}
-
-fn report(common: &Common<'_>, selection: &Selection, explored: &Explored, started: Instant) -> Report {
-    let Common { source, options, conditions, .. } = common;
-    let Explored { visited, shares } = explored;
-    let unique = visited.count();
-    if unique == 0 && common.limit().is_none() {
-        let method = if source.has_model_boundary() { "within_boundary" } else { "explore_while" };
-        refuse(format!("a state constraint excludes the initial state: relax `{method}`"), "");
-    }
-    let mut findings = Findings { source: *source, selection, explored, limit: common.limit(), live: Vec::new() };
-    let (quiescent, mut assumptions) = (shares.iter().any(|share| share.quiescent), source.assumptions());
-    determinism::replay(common.source, &|| common.limit().is_none());
-    assumptions.push(determinism::ASSUMPTION.to_string());
-    assumptions.extend(quotient::validate_orbits(common, selection, explored));
-    assumptions.extend(selection.assumption());
-    if !source.records_history() {
-        assumptions.push(unread::ASSUMPTION.to_string());
-    }
-    if findings.is_complete() {
-        assumptions.extend(boundary::assumption(conditions, shares.iter().map(|share| &share.boundary)));
-        let has_finally = conditions.properties.contains(&Kind::Finally);
-        let may_livelock = has_finally && quiescent && !livelock::is_ruled_out(common, explored);
-        if may_livelock || conditions.properties.iter().any(|kind| kind.is_liveness()) {
-            findings.live = liveness::judge(common, explored, may_livelock);
-        }
-        if source.has_model_boundary() {
-            verify_goals_before_boundary(common, explored, &mut findings.live);
-        }
-    }
-    let properties = findings.properties(options.trace.as_deref());
-    Report {
-        verdict: overall(&properties, common.limit()),
-        properties,
-        unique: unique as u64,
-        interchangeable: source.reduction().interchangeable(),
-        orbits: orbits(shares, unique).filter(|_| source.reduction().interchangeable() > 0),
-        generated: shares.iter().map(|share| share.generated).sum(),
-        depth: if unique == 0 { 0 } else { shares[0].levels.len() },
-        time: started.elapsed(),
-        bytes_per_state: visited.bytes() as f64 / unique.max(1) as f64,
-        threads: shares.len(),
-        assumptions,
-        limit: common.limit(),
-        handler_calls: source.calls().of_handlers(),
-        cells: source.sizes(),
-        quiescent,
-        panic: shares.iter().find_map(|share| share.panic.clone()),
-        walked: None,
-    }
-}
-
-/// Verifies each undecided `eventually` of a stateright model whose runs leave the boundary only after the goal.
-fn verify_goals_before_boundary(common: &Common<'_>, explored: &Explored, live: &mut [Option<Finding>]) {
-    for (property, finding) in live.iter_mut().enumerate() {
-        if let Some(finding) = finding
-            && finding.undecided == Some(Undecided::Cut)
-            && !boundary::is_left_before_goal(common, &explored.visited, property)
-        {
-            finding.verdict = Verdict::Verified;
-            finding.undecided = None;
-        }
-    }
-}
-
-/// Returns the number of states that the classes found represent, if each class was examined.
-fn orbits(shares: &[Share], unique: usize) -> Option<u128> {
-    let visited: usize = shares.iter().map(|share| share.orbits.0).sum();
-    (visited == unique).then(|| shares.iter().fold(0, |sum, share| share.orbits.1.saturating_add(sum)))
-}
-
-fn overall(properties: &[PropertyReport], limit: Option<Limit>) -> Verdict {
-    if properties.iter().any(|property| property.verdict == Verdict::Violated) {
-        Verdict::Violated
-    } else if limit.is_some() || properties.iter().any(|property| property.verdict == Verdict::Incomplete) {
-        Verdict::Incomplete
-    } else {
-        Verdict::Verified
     }
 }

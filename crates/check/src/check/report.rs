@@ -1,5 +1,6 @@
 //! The report of a check.
 
+use super::assumptions::{BOUNDARY, UNREAD_HISTORY, names_violations};
 use crate::sort::sort_by;
 use crate::system::{Kind, Probability, Trace, counted};
 use std::fmt;
@@ -206,7 +207,7 @@ impl Report {
     /// Returns why a property is undecided, with advice for the kind of model that was checked.
     #[doc(hidden)]
     pub fn explain(&self, why: Undecided) -> String {
-        if why == Undecided::Cut && self.assumptions.iter().any(|line| line == super::stateright::BOUNDARY) {
+        if why == Undecided::Cut && self.assumptions.iter().any(|line| line == BOUNDARY) {
             let advice = "replace `within_boundary` with a limit on the actions that lead there";
             return format!("some runs leave the boundary first, so the rest of each is unknown: {advice}");
         }
@@ -230,7 +231,7 @@ impl Report {
     /// Returns a description of the states just outside the [state constraint](crate::system::System::explore_while),
     /// if an invariant is false in one of them. These states do not affect the verdict.
     pub fn violations_outside_constraint(&self) -> Option<&str> {
-        self.assumptions.iter().find_map(|assumption| super::boundary::violations(assumption))
+        self.assumptions.iter().map(String::as_str).find(|line| names_violations(line))
     }
 
     /// Returns `true` if the search did not record the history, because no [selected](super::Check::only) property or
@@ -239,7 +240,7 @@ impl Report {
     ///
     /// A system with Byzantine processes, interchangeable processes or a normal form always records its history.
     pub fn skipped_history(&self) -> bool {
-        self.assumptions.iter().any(|line| line == super::unread::ASSUMPTION)
+        self.assumptions.iter().any(|line| line == UNREAD_HISTORY)
     }
 
     /// Returns the violated property with the shortest counterexample. Ties go to the property declared first.
@@ -331,5 +332,16 @@ impl fmt::Display for Walked {
         write!(f, "{} of {count} random walks of at most {steps} steps from seed {seed}: ", self.begun)?;
         write!(f, "{} terminated, the longest has {} steps", self.ended, self.longest)?;
         self.share.map_or(Ok(()), |share| write!(f, ", {:.1} % of all states were visited", share * 100.0))
+    }
+}
+
+/// Returns the verdict of a whole check.
+pub(super) fn overall(properties: &[PropertyReport], limit: Option<Limit>) -> Verdict {
+    if properties.iter().any(|property| property.verdict == Verdict::Violated) {
+        Verdict::Violated
+    } else if limit.is_some() || properties.iter().any(|property| property.verdict == Verdict::Incomplete) {
+        Verdict::Incomplete
+    } else {
+        Verdict::Verified
     }
 }

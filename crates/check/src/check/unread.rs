@@ -8,10 +8,6 @@ use super::selection::{Scope, Selection};
 use super::source::{Reduction, Source};
 use crate::system::{Kind, Reads};
 
-/// The line in the report of a search without the history.
-pub(super) const ASSUMPTION: &str =
-    "the history is not recorded, because no selected property reads it: \"no panic\" does not cover the observer";
-
 /// Returns whether the history can affect no verdict that `scope` asks for.
 pub(super) fn is_history_unread(source: &dyn Source, scope: &Scope) -> bool {
     if scope.asks_for_panics() {

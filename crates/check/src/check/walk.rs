@@ -122,7 +122,7 @@ impl Walker<'_> {
 
     fn look_at_limits(&mut self, depth: usize) {
         if self.until_look == 0 {
-            self.common.watch(&self.seen, &self.share, depth);
+            self.common.watch(&self.seen, self.share.generated, depth);
             self.until_look = STEPS_BETWEEN_LOOKS;
         }
         self.until_look -= 1;

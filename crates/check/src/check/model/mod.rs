@@ -4,6 +4,7 @@
 //! [`expander`] computes their successors, and a [`writer`] adds those to the [`store`]. [`determinism`] repeats the
 //! search, [`run`] replays each counterexample, and [`verdicts`] writes the report. [`replay`] serves the Explorer.
 
+mod any;
 mod block;
 mod determinism;
 mod expander;
@@ -20,7 +21,7 @@ mod walk;
 mod worker;
 mod writer;
 
-pub use replay::{ActionText, Replay, Visit};
+pub use any::{ActionText, AnyModel, Replay, Visit};
 pub use symmetric::Symmetric;
 pub(super) use {replay::navigator, run::decides_property};
 
@@ -107,36 +108,6 @@ where
     M: Model<State: Clone + Debug + Hash + PartialEq + Send, Action: Debug> + Sync,
 {
     Check::new(model)
-}
-
-/// A stateright model without its types, as [`check_model`] takes it. Implemented for every model that qualifies.
-pub trait AnyModel: Sync {
-    /// Returns the report, and for each property the path of the run that decides it.
-    #[doc(hidden)]
-    fn search(&self, options: &Options) -> Result<(Report, Vec<Option<Vec<usize>>>), Refused>;
-
-    /// Follows a path: the index of an initial state, and then that of each action in [`Replay::next`].
-    #[doc(hidden)]
-    fn replay(&self, path: &[usize]) -> Option<Replay>;
-
-    #[doc(hidden)]
-    fn property_kinds(&self) -> Vec<(&'static str, Kind)>;
-
-    /// Decides the properties in `scope`, by a search or by random walks. A refusal unwinds.
-    #[doc(hidden)]
-    fn decide(&self, _options: &Options, _scope: &Scope, _walks: Option<Walks>) -> Report {
-        refuse("this implementation of `AnyModel` can only be explored: check the stateright model itself", "")
-    }
-
-    /// Returns the model for the Explorer. It remembers how it has numbered the choices, so that a path keeps its
-    /// meaning even if neither text nor hashes tell them apart.
-    #[doc(hidden)]
-    fn into_navigator(self) -> Box<dyn AnyModel + Send>
-    where
-        Self: Sized + Send + 'static,
-    {
-        Box::new(self)
-    }
 }
 
 impl<M> AnyModel for M

@@ -1,57 +1,19 @@
 //! Runs of a model as text, for the Explorer. This is not a stable interface.
 
-use super::AnyModel;
+use super::any::{ActionText, AnyModel, Replay, Visit};
 use super::determinism::refuse_nondeterminism;
-use super::run::{panic_of, step};
+use super::run::panic_of;
 use super::space::kinds;
 use super::states::{StateMap, hash_of};
 use crate::check::refused::unless_refused;
 use crate::check::{Options, Refused, Report};
-use crate::system::{Kind, TraceStep, readable};
+use crate::system::{Kind, readable};
 use crate::unordered::sort_entries;
 
 use stateright::Model;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::sync::{Mutex, PoisonError};
-
-#[doc(hidden)]
-#[non_exhaustive]
-pub struct Replay {
-    pub visits: Vec<Visit>,
-    /// The actions that the last state enables.
-    pub next: Vec<ActionText>,
-    pub initial_states: usize,
-}
-
-/// A state, and the action that led to it.
-#[doc(hidden)]
-#[non_exhaustive]
-pub struct Visit {
-    pub action: Option<ActionText>,
-    pub state: String,
-    /// Whether the condition of each property holds. It ends before one that panics.
-    pub holds: Vec<bool>,
-    pub is_within_boundary: bool,
-    /// The panic of a property, or of a step from here.
-    pub panic: Option<String>,
-}
-
-#[doc(hidden)]
-#[derive(Clone)]
-#[non_exhaustive]
-pub struct ActionText {
-    pub debug: String,
-    pub formatted: String,
-}
-
-impl Replay {
-    /// Returns the step that leads to `visits[number]`, or `None` for the initial state.
-    pub fn step(&self, number: usize) -> Option<TraceStep> {
-        let action = self.visits[number].action.as_ref()?;
-        Some(step(number, &action.formatted, &self.visits[number - 1].state, &self.visits[number].state))
-    }
-}
 
 /// A report, and for each of its properties the states of the run that decides it.
 pub(in crate::check) type Found<S> = (Report, Vec<Option<Vec<S>>>);

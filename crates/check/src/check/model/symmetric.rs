@@ -1,8 +1,9 @@
 //! Symmetry reduction for stateright's models.
 
-use super::replay::{Numbering, Paths, Replay, navigator};
+use super::any::{AnyModel, Replay};
+use super::replay::{Numbering, Paths, navigator};
+use super::search_model;
 use super::space::Symmetry;
-use super::{AnyModel, search_model};
 use crate::check::selection::Scope;
 use crate::check::subject::Form;
 use crate::check::{Inside, Options, Refused, Report, Subject, Walks};

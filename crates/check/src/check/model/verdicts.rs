@@ -2,9 +2,10 @@
 
 use super::block::NodeId;
 use super::search::Outcome;
+use crate::check::assumptions::{BOUNDARY, PROGRESS};
 use crate::check::liveness::Goal;
-use crate::check::stateright::{BOUNDARY, PROGRESS};
-use crate::check::{Options, PropertyReport, Report, Undecided, Verdict, determinism, overall};
+use crate::check::report::overall;
+use crate::check::{Options, PropertyReport, Report, Undecided, Verdict, determinism};
 use crate::system::{Kind, Trace, counted};
 
 /// The nodes of a run, and the step at which its cycle starts.

@@ -1,7 +1,7 @@
 //! One actor of an [`ActorModel`](stateright::actor::ActorModel) and its steps: a pure function on values, with the
 //! semantics of stateright's `next_state`.
 
-use super::Shareable;
+use super::bounds::Shareable;
 use crate::system::{Cause, Local, Sort, caught};
 use stateright::actor::{Actor, Command, Envelope, Id, Out, RandomChoices, Timers, is_no_op, is_no_op_with_timer};
 use std::borrow::Cow;

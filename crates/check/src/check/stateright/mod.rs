@@ -59,6 +59,7 @@
 //! Handlers and hooks run once per distinct local step, not once per state. A property is a function of the whole
 //! state, so every state must be rebuilt to evaluate it. [`Check::reads`] avoids most of that work.
 
+mod bounds;
 mod cell;
 mod models;
 mod network;
@@ -66,50 +67,17 @@ mod reads;
 mod rebuilt;
 mod trace;
 
+pub use bounds::{History, Shareable};
+
+use super::engine::explore;
 use super::model::{AnyModel, navigator};
 use super::selection::Scope;
-use super::subject::{Form, Subject};
-use super::{Inside, explore};
+use super::subject::{Form, Inside, Subject};
 use models::Models;
-use stateright::actor::{Actor, ActorModel};
-use std::fmt::Debug;
-use std::hash::Hash;
+use stateright::actor::ActorModel;
 
 #[cfg(doc)]
 use super::Check;
-
-/// The assumptions that the reports on all of stateright's models share.
-pub(super) const BOUNDARY: &str = "explored only within the model's boundary";
-pub(super) const PROGRESS: &str = "a run continues while any step is enabled";
-
-/// An actor whose models can be explored by several threads. Implemented for every type that qualifies.
-pub trait Shareable:
-    Actor<
-        Msg: Ord + Send + Sync,
-        Timer: Ord + Send + Sync,
-        Random: Send + Sync,
-        State: Send + Sync,
-        Storage: Send + Sync,
-    > + Send
-    + Sync
-{
-}
-
-impl<A> Shareable for A
-where
-    A: Actor + Send + Sync,
-    A::Msg: Ord + Send + Sync,
-    A::Timer: Ord + Send + Sync,
-    A::Random: Send + Sync,
-    A::State: Send + Sync,
-    A::Storage: Send + Sync,
-{
-}
-
-/// A history that several threads can keep and compare. Implemented for every type that qualifies.
-pub trait History: Clone + Debug + Hash + PartialEq + Send + Sync {}
-
-impl<H: Clone + Debug + Hash + PartialEq + Send + Sync> History for H {}
 
 impl<A: Shareable, C: Clone + Sync, H: History> Subject for ActorModel<A, C, H> {
     fn inside(&self) -> Inside<'_> {

@@ -1,9 +1,10 @@
 //! The checker's interface to an [`ActorModel`]: its actors and hooks.
 
+use super::bounds::{History, Shareable};
 use super::cell::{Cell, CellOf, Life, LocalOf, offers, step};
 use super::network::{last_delivered, messages, rules};
 use super::rebuilt::Rebuilt;
-use super::{History, Shareable};
+use crate::check::assumptions::{BOUNDARY, PROGRESS};
 use crate::check::conditions::Conditions;
 use crate::check::determinism::Calls;
 use crate::check::model::decides_property;
@@ -343,10 +344,10 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
         };
         let mut lines = vec![counted(model.actors.len(), "actor"), format!("{network}, {loss}"), crashes];
         if self.hooks.within_boundary {
-            lines.push(super::BOUNDARY.to_string());
+            lines.push(BOUNDARY.to_string());
         }
         if model.properties.iter().any(|property| property.expectation == Expectation::Eventually) {
-            lines.push(super::PROGRESS.to_string());
+            lines.push(PROGRESS.to_string());
         }
         for (property, reads) in model.properties.iter().zip(&self.reads) {
             let part = match reads {

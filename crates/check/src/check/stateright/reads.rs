@@ -1,6 +1,6 @@
 //! Declarations of the parts of a state that a model's properties read.
 
-use super::{History, Shareable};
+use super::bounds::{History, Shareable};
 use crate::check::Check;
 use crate::system::Reads;
 use stateright::actor::ActorModel;

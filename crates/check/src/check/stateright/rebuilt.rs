@@ -3,10 +3,10 @@
 //! Building a state from scratch costs more than a whole stateright step, but a thread's successive states share most
 //! of their parts. The last state is therefore kept, and only the parts that differ are replaced.
 
+use super::bounds::{History, Shareable};
 use super::cell::{CellOf, Life};
 use super::models::{Kept, Models};
 use super::network::Patcher;
-use super::{History, Shareable};
 use crate::check::source::Numbers;
 use stateright::actor::{ActorModelState, Network, RandomChoices, Timers};
 use std::mem::{replace, swap};

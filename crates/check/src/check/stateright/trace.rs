@@ -1,8 +1,8 @@
 //! The trace of a run of a model, performed and described by stateright.
 
+use super::bounds::{History, Shareable};
 use super::cell::{Cell, CellOf, Life, LocalOf, step};
 use super::network::messages;
-use super::{History, Shareable};
 use crate::check::determinism::refuse_unrepeatable;
 use crate::system::{
     Cause, CrashKind, Due, Effects, InFlight, Local, Mark, ProcessInWords, Trace, TraceStep, caught, last_panic,
