@@ -284,20 +284,11 @@ mod tests {
         assert!(values.is_empty() && !context.clock().runs().is_empty());
     }
 
-    /// Gives new storage the format in which an earlier release would have left it.
-    fn set_format(file: &std::path::Path, format: u8) {
-        let mut bytes = std::fs::read(file).unwrap();
-        bytes[12] = format;
-        let checksum = crc32fast::hash(&bytes[..16]);
-        bytes[16..20].copy_from_slice(&checksum.to_le_bytes());
-        std::fs::write(file, bytes).unwrap();
-    }
-
     #[tokio::test]
-    async fn large_siblings_upgrade_the_format_and_survive_restarts() {
+    async fn large_siblings_survive_restarts() {
         for encoding in [Encoding::Postcard, Encoding::Cbor] {
             let (directory, addresses, mut values) = (tempfile::tempdir().unwrap(), [free_address()], Vec::new());
-            for (value, format) in [(0, 4), (1, 4), (2, 5), (3, 5), (4, 5)] {
+            for value in 0..5 {
                 let mut config = Config::new(0, &addresses);
                 config.encoding = Some(encoding);
                 let dynamo = Dynamo::<Bytes, Bytes>::new(1, 0..1, (1, 1, 1)).unwrap();
@@ -307,11 +298,6 @@ mod tests {
                 node.put("key".into(), value.clone(), Context::default()).await.unwrap();
                 values.push(value);
                 node.shutdown().await.unwrap();
-                let file = directory.path().join("log/synod.store");
-                if values.len() == 1 {
-                    set_format(&file, format);
-                }
-                assert_eq!(std::fs::read(file).unwrap()[12], format);
             }
         }
     }

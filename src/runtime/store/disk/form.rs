@@ -31,10 +31,8 @@ pub(super) mod sealed {
         /// Returns the change from the kept value, if a change is to be written.
         fn change(before: &S, value: &S) -> Option<Self::Change>;
 
-        /// Shortens a change, and returns whether it now needs the latest format.
-        fn shorten(_before: &S, _change: &mut Self::Change) -> bool {
-            false
-        }
+        /// Shortens a change.
+        fn shorten(_before: &S, _change: &mut Self::Change) {}
 
         /// Applies a change.
         fn apply(value: &mut S, change: Self::Change);
@@ -143,8 +141,8 @@ impl<S: Patch, F: sealed::Incremental> sealed::Form<S> for F {
         value.change_since(before)
     }
 
-    fn shorten(before: &S, change: &mut S::Change) -> bool {
-        before.shorten_change(change)
+    fn shorten(before: &S, change: &mut S::Change) {
+        before.shorten_change(change);
     }
 
     fn apply(value: &mut S, change: S::Change) {

@@ -15,11 +15,9 @@
 //! shows that it was durable. A torn witness is ignored.
 //!
 //! The second **format** allows values in [pieces](super::pieces), the third has a [log](super::log), and the fourth
-//! aligns the log's records to 4 KiB. The fifth has [deltas](super::delta) and shortened changes. In the sixth, which
-//! new storage has, the log is a ring. Earlier versions of Synod reject formats that they do not support.
-//!
-//! Older storage is upgraded to the fourth format at the start of a process, and to the fifth before it needs that. It
-//! does not get the sixth, so that an upgrade of Synod can be rolled back.
+//! aligns the log's records to 4 KiB. The fifth has [deltas](super::delta) and shortened changes. In the sixth, the log
+//! is a ring. Only the sixth is written. Whatever an earlier one holds is valid in it, so such storage needs only the
+//! new number, which it gets before its first write. A version of Synod rejects formats that it does not support.
 //!
 //! The marker of a **failed sync** is written like a witness, after the failure, and may reach the disk late or never.
 //! It is read back from the operating system's page cache, so it is present for as long as that cache may differ from
@@ -27,7 +25,6 @@
 //! those bytes unchanged.
 
 use super::{Fault, Owner};
-use crate::runtime::env::Tunable;
 #[cfg(doc)]
 use crate::runtime::store::History;
 use crate::runtime::store::Moment;
@@ -37,23 +34,11 @@ use std::io;
 /// The number of bytes of the head.
 pub(super) const LENGTH: u64 = 4096;
 
-/// The number of the latest format that this version knows.
-pub(super) const FORMAT: u32 = WITH_RING;
-
-/// The number of the first format whose log is a ring.
-pub(super) const WITH_RING: u32 = 6;
-
-/// The number of the first format with deltas and shortened changes.
-pub(super) const WITH_DELTAS: u32 = 5;
-
-/// The number of the format of a store without deltas.
-pub(super) const WITHOUT_DELTAS: u32 = 4;
+/// The number of the format that this version writes.
+pub(super) const FORMAT: u32 = 6;
 
 /// The number of the first format.
 pub(super) const FIRST: u32 = 1;
-
-/// The format of a new store. A simulation also runs with the linear log of older storage.
-const NEW: Tunable<u32> = Tunable::new("store format", FORMAT, WITHOUT_DELTAS..=FORMAT);
 
 /// The longest name of a cluster or of an algorithm, in bytes.
 pub(super) const LONGEST_NAME: usize = 255;
@@ -102,7 +87,7 @@ pub(super) fn encode(owner: &Owner) -> Result<Vec<u8>, Fault> {
     postcard::to_slice(owner, &mut page[OWNER_AT..OWNER_CHECKSUM_AT])
         .map_err(|error| Fault::Unwritable { what: error.to_string() })?;
     seal(&mut page, OWNER_CHECKSUM_AT);
-    page[..OWNER_AT].copy_from_slice(&mark(NEW.get()));
+    page[..OWNER_AT].copy_from_slice(&mark(FORMAT));
     Ok(page)
 }
 

@@ -2,7 +2,7 @@
 
 use super::entry::encode;
 use super::form::Form;
-use super::{Disk, Fault, existing, own_head, rehearse};
+use super::{Disk, Fault, existing, head, own_head, rehearse};
 use crate::runtime::env::invariant::{self, invariant};
 use crate::runtime::store::History;
 use serde::{Serialize, de::DeserializeOwned};
@@ -60,7 +60,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         }
         let extent = self.extent;
         if let Some(log) = &self.log {
-            log.check_invariants(extent.last);
+            log.check_invariants();
         }
         invariant!(self.places.is_empty() == (extent.settled == 0), "{extent:?} has {} pieces", self.places.len());
         let position = self.history.now();
@@ -104,7 +104,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             "it has another value".into()
         } else if read.places != self.places {
             "it has other pieces".into()
-        } else if head.format != self.format || read.encoding != self.encoding {
+        } else if head.format != head::FORMAT || read.encoding != self.encoding {
             format!("it has format {} and {:?}", head.format, read.encoding)
         } else if let Some(position) = self.history.now().filter(|position| !history.contains(position)) {
             format!("its history lacks {position:?}, which peers may have seen")

@@ -7,9 +7,6 @@
 //! Only when the ring is nearly full are its oldest entries *checkpointed*: copied to the journal, many in one commit.
 //! Once a ring has been full of long entries, it grows from 4 MiB to 64 MiB.
 //!
-//! Storage that was created in format 5 or earlier has a **linear** log, which the release that created it can still
-//! read. That log is checkpointed completely, and is then reused from its start.
-//!
 //! | bytes | contents |
 //! | --- | --- |
 //! | 8 | the key of the log |
@@ -25,10 +22,10 @@
 //! records, which are recognized by their sequence numbers. An incomplete last record was truncated by a crash. If
 //! another record follows it, it was durable, and the [reader](super::reader) finds a gap.
 
+use super::Fault;
 use super::entry::Entry;
 use super::medium::{self, LOG_FILE, Medium};
 use super::record::{Kind, Record, Sealed};
-use super::{Fault, head, read_head};
 use crate::runtime::env::{Tunable, invariant};
 use std::collections::VecDeque;
 use std::io;
@@ -82,7 +79,6 @@ pub(super) struct Log {
     store: Medium,
     key: u64,
     length: u64,
-    is_ring: bool,
     /// Whether the file has grown since the last append.
     has_grown: bool,
     /// The records that are neither checkpointed nor superseded, from the oldest to the newest.
@@ -104,12 +100,11 @@ impl Log {
         // Also if it is named: earlier versions named a log whose creation was interrupted before its sync.
         medium::sync(&medium, store)?;
         let name = (key, medium.len()?);
-        Log::empty(medium, store, name)
+        Ok(Log::empty(medium, store, name))
     }
 
-    fn empty(medium: Medium, store: &Medium, (key, length): Name) -> Result<Self, Fault> {
-        let is_ring = read_head(&**store)?.format >= head::WITH_RING;
-        Ok(Log { medium, store: store.clone(), key, length, is_ring, has_grown: false, waiting: VecDeque::new() })
+    fn empty(medium: Medium, store: &Medium, (key, length): Name) -> Self {
+        Log { medium, store: store.clone(), key, length, has_grown: false, waiting: VecDeque::new() }
     }
 
     /// Finds all intact records of the log with this name. The caller must forget those that are not needed.
@@ -118,15 +113,13 @@ impl Log {
             io::ErrorKind::NotFound => Fault::torn(format!("{LOG_FILE} is missing")),
             _ => error.into(),
         })?;
-        let mut log = Log::empty(medium, store, name)?;
+        let mut log = Log::empty(medium, store, name);
         let length = log.medium.len()?;
         if length < log.length {
             return Err(Fault::torn(format!("{LOG_FILE} is truncated")));
         }
-        if log.is_ring {
-            // It may have grown since it was named.
-            log.length = log.length.max(length.min(grown_length()));
-        }
+        // It may have grown since it was named.
+        log.length = log.length.max(length.min(grown_length()));
         let mut bytes = vec![0; log.length as usize];
         log.medium.read(0, &mut bytes)?;
         let starts = (0..log.length).step_by(OLD_SECTOR as usize);
@@ -143,11 +136,6 @@ impl Log {
 
     pub fn name(&self) -> Name {
         (self.key, self.length)
-    }
-
-    /// Returns whether records may stay in the log while the journal gets later ones.
-    pub fn is_ring(&self) -> bool {
-        self.is_ring
     }
 
     /// Returns the records that only the log has, in order.
@@ -204,7 +192,7 @@ impl Log {
         } else if end + bytes <= self.length {
             Some(end)
         } else {
-            (self.is_ring && bytes <= oldest).then_some(0)
+            (bytes <= oldest).then_some(0)
         }
     }
 
@@ -222,13 +210,7 @@ impl Log {
     /// Returns the bytes that later records can take.
     fn free(&self) -> u64 {
         let (oldest, end) = self.span();
-        if self.is_wrapped() {
-            oldest - end
-        } else if self.is_ring {
-            self.length.saturating_sub(end) + oldest
-        } else {
-            self.length.saturating_sub(end)
-        }
+        if self.is_wrapped() { oldest - end } else { self.length.saturating_sub(end) + oldest }
     }
 
     /// Returns the length from which the amounts of deferred work follow. They do not grow with the ring.
@@ -236,18 +218,18 @@ impl Log {
         self.length.min(new_length())
     }
 
-    /// Returns whether a checkpoint is due. For a linear log, that holds until it is empty.
+    /// Returns whether a checkpoint is due.
     pub fn is_long(&self) -> bool {
         self.free() < self.unit() / 4
     }
 
-    /// Returns whether this is a ring that is full of long records, or that has not finished growing.
+    /// Returns whether the log is full of long records, or has not finished growing.
     fn must_grow(&self) -> bool {
         let is_dense = || {
             let bytes: u64 = self.waiting.iter().map(|slot| slot.length).sum();
             bytes * PADDING.get() >= self.length - self.free()
         };
-        self.is_ring && self.length < grown_length() && (self.length > new_length() || self.is_long() && is_dense())
+        self.length < grown_length() && (self.length > new_length() || self.is_long() && is_dense())
     }
 
     /// Extends the file if that is due, and returns whether it did.
@@ -283,21 +265,13 @@ impl Log {
         taken.count()
     }
 
-    /// Checks the log of a store whose last record has this number.
-    pub fn check_invariants(&self, last: u64) {
+    pub fn check_invariants(&self) {
         let Log { waiting, length, .. } = self;
         let pairs = || waiting.iter().zip(waiting.iter().skip(1));
         invariant!(waiting.iter().all(|slot| slot.end() <= *length), "a record ends after byte {length}");
         invariant!(pairs().all(|(one, next)| one.number < next.number), "the records of the log are out of order");
         let wraps = pairs().filter(|(one, next)| next.start < one.start + one.length).count();
         invariant!(wraps == usize::from(self.is_wrapped()), "records of the log overlap");
-        if let (false, Some(first)) = (self.is_ring, waiting.front()) {
-            let count = waiting.len() as u64;
-            invariant!(
-                wraps == 0 && first.number + count == last + 1,
-                "the {count} records of a linear log do not lead to record {last}"
-            );
-        }
     }
 }
 

@@ -325,9 +325,21 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             None if self.full => self.reopen()?,
             None => return Err(Fault::Stopped),
         };
+        self.raise_format()?;
         let result = act(self, &database)?;
         self.database = Some(database);
         Ok(result)
+    }
+
+    /// Gives older storage the current format. That must be durable before anything is written that an earlier release
+    /// would misread, and must not happen in `open`, after which the caller may still refuse the storage.
+    fn raise_format(&mut self) -> Result<(), Fault> {
+        if self.format < head::FORMAT {
+            head::note_format(&*self.medium, head::FORMAT)?;
+            medium::sync(&self.medium, &self.medium)?;
+            self.format = head::FORMAT;
+        }
+        Ok(())
     }
 
     /// Opens the database again, which accepts no call after an error.

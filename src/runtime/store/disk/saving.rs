@@ -59,10 +59,6 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// Appends an entry to the log if it qualifies and fits, and returns whether it did. A whole value that replaces
     /// pieces does not qualify: the journal references the pieces until it holds a whole value itself.
     fn append(&mut self, entry: &Entry) -> Result<bool, Fault> {
-        if self.log.is_some() {
-            // The log may be of an earlier format, if the value is saved without a start.
-            self.note_format(head::WITHOUT_DELTAS)?;
-        }
         match &mut self.log {
             Some(log) if !entry.is_whole() || self.places.is_empty() => log.append(entry),
             _ => Ok(false),
@@ -76,12 +72,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
 
     /// Returns the number of the log's records that must be checkpointed when the database gets a later entry.
     fn due_with_commit(&self) -> usize {
-        match &self.log {
-            Some(log) if log.is_ring() && log.is_long() => log.checkpoint_size(),
-            Some(log) if log.is_ring() => 0,
-            // Earlier releases read the log only after the whole journal.
-            _ => self.logged(),
-        }
+        self.log.as_ref().filter(|log| log.is_long()).map_or(0, Log::checkpoint_size)
     }
 
     /// Reads the first `count` records that only the log has.
@@ -164,21 +155,10 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// Starts a log that has no records of the previous incarnation.
     fn begin_log(&mut self, database: &Database) -> Result<(), Fault> {
         invariant!(self.logged() == 0, "a new log replaces records that the journal lacks");
-        self.note_format(head::WITHOUT_DELTAS)?;
         let key = env::random();
         let log = Log::begin(&self.medium, key, self.log.is_some())?;
         journal::name_log(database, log.name())?;
         self.log = Some(log);
-        Ok(())
-    }
-
-    /// Notes that the store has at least this format, which earlier versions refuse.
-    fn note_format(&mut self, format: u32) -> Result<(), Fault> {
-        if self.format < format {
-            head::note_format(&*self.medium, format)?;
-            medium::sync(&self.medium, &self.medium)?;
-            self.format = format;
-        }
         Ok(())
     }
 
@@ -189,9 +169,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             return Ok(None);
         };
         let Some(mut change) = F::change(before, value) else { return Ok(None) };
-        if F::shorten(before, &mut change) {
-            self.note_format(head::WITH_DELTAS)?;
-        }
+        F::shorten(before, &mut change);
         let entry = self.entry(Kind::Change, self.extent.incarnation, &change)?;
         Ok((!self.must_compact(self.extent.with(&entry), value)).then_some((entry, change)))
     }
@@ -286,7 +264,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         if entry.body().len() > new.len() / 2 || self.extent.with(&entry).is_long() {
             return Ok(None);
         }
-        self.note_format(head::WITH_DELTAS).map(|()| Some(entry))
+        Ok(Some(entry))
     }
 
     /// Writes at least `bytes` more of a value, or all that is left.
@@ -305,7 +283,6 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             whole.is_whole() && is_durable(&self.directory.join(medium::PIECES_FILE)),
             "the journal is to name pieces that are not durable"
         );
-        self.note_format(head::WITHOUT_DELTAS)?;
         let after = self.extent.weights.1 - whole.before;
         let value = (whole.last, after, whole.places());
         // The entry is in the same commit as the pieces, without which it would not apply.

@@ -125,7 +125,7 @@ fn a_long_entry_is_written_atomically() {
     assert!(lost > 5, "{lost}");
 }
 
-/// Small saves, which are checkpointed in bulk, a part of a linear log at a time.
+/// Small saves, which are checkpointed in bulk, a part of the log at a time.
 #[test]
 #[ignore = "slow; .ci/long runs it"]
 fn entries_not_yet_checkpointed_survive_a_crash_at_any_moment() {
@@ -133,7 +133,7 @@ fn entries_not_yet_checkpointed_survive_a_crash_at_any_moment() {
         (0..30).map(|key| (key, vec![step.saturating_sub((step + 30 - key) % 30); 4000])).collect()
     };
     let mut random = Random::new(5);
-    let lived_in = new_medium_of_format(head::WITH_DELTAS);
+    let lived_in = new_medium();
     let mut store = open::<Changes>(&lived_in).expect("it opens");
     store.start().and_then(|_| store.save(&of(0))).expect("nothing fails");
     drop(store);
@@ -218,22 +218,21 @@ fn a_store_opens_after_an_interrupted_close_and_an_interrupted_recovery() {
 }
 
 #[test]
-fn deltas_survive_a_power_loss_at_any_moment_and_only_they_need_the_fifth_format() {
+fn deltas_survive_a_power_loss_at_any_moment() {
     let value = |step: u8| Map::from([(0, vec![7; 5000]), (step, vec![step; 100])]);
     let mut random = Random::new(1);
     for after in 0.. {
-        let medium = new_medium_of_format(head::FIRST);
+        let medium = new_medium();
         let mut store = open::<Whole>(&medium).expect("it opens");
         store.start().expect("nothing fails");
         store.writes_deltas = true;
         store.save(&value(1)).expect("nothing fails");
-        assert_eq!(store.format, head::WITHOUT_DELTAS);
         medium.fail(Faults { crash_after: Some(after), ..Faults::default() });
         let saved = (2..5).take_while(|step| store.save(&value(*step)).is_ok()).last().unwrap_or(1);
         let (_, found) = found::<Whole>(&medium.after_power_loss(&mut random)).expect("it opens");
         assert!([saved, saved + 1].map(|step| Some(value(step))).contains(&found), "after {after}");
         if saved == 4 {
-            assert!(after > 3 && store.format == head::WITH_DELTAS && (1..1000).contains(&store.extent.weights.1));
+            assert!(after > 3 && (1..1000).contains(&store.extent.weights.1));
             break;
         }
     }

@@ -293,7 +293,7 @@ fn a_large_value_of_the_first_format_migrates_to_pieces() {
     drop(database);
     let format = |medium: &Simulated| read_head(medium).expect("it is whole").format;
     assert_eq!(format(&medium), 1);
-    assert_eq!((found_book(&medium).expect("it opens"), format(&medium)), (Some(book(4)), head::WITHOUT_DELTAS));
+    assert_eq!((found_book(&medium).expect("it opens"), format(&medium)), (Some(book(4)), head::FORMAT));
     read_on(&medium, 4..5).2.expect("nothing fails");
     assert_eq!(medium.file(PIECES_FILE).content().len(), 0);
     read_on(&medium, 5..9).2.expect("nothing fails");

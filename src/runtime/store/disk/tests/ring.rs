@@ -1,4 +1,4 @@
-//! The log as a ring: what it saves, how it grows and wraps, and the linear log of older storage.
+//! The log as a ring: what it saves, and how it grows and wraps.
 
 use super::simulated::Faults;
 use super::*;
@@ -262,22 +262,5 @@ fn a_ring_resumes_after_the_disk_was_full_at_any_step() {
         medium.fail(Faults::default());
         result.or_else(|_| store.save(&value)).expect("there is room again");
         assert!(found_ledger(&medium).expect("it opens") == value, "step {step}");
-    }
-}
-
-/// An earlier release reads the journal to its end, and then the records with which the log begins.
-#[test]
-fn older_storage_stays_readable_for_its_release() {
-    for script in [MIXED_LINES, SHORT_LINES] {
-        let medium = new_medium_of_format(head::WITH_DELTAS);
-        let mut store = start_ledgers(&medium);
-        for step in 0..90 {
-            script.run(&mut store, step..step + 1).expect("nothing fails");
-            let slots = slots(&store);
-            let numbers = store.extent.last + 1 - slots.len() as u64..=store.extent.last;
-            assert!(slots.iter().map(|slot| slot.number).eq(numbers) && !is_wrapped(&store), "step {step}");
-        }
-        assert_eq!((read_head(&medium).expect("it is whole").format, log_length(&medium)), (5, 128 << 10));
-        assert!(found_ledger(&medium).expect("it opens") == script.value(89));
     }
 }
