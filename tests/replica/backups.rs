@@ -16,7 +16,6 @@ on_both_engines!(
 async fn a_backup_taken_under_load_founds_a_new_cluster(engine: Engine) {
     let mut old = Cluster::new(engine).started().await;
     let (file, other) = (old.path(8), old.path(9));
-    let mut session = old[0].open_session().await.unwrap();
     old.fill(0, 0..100, 0).await;
     let load = old.propose(0, 100..2000, 0);
     let index = old[1].backup(&file).await.unwrap();
@@ -37,8 +36,6 @@ async fn a_backup_taken_under_load_founds_a_new_cluster(engine: Engine) {
     }
     assert_eq!(new.list(2).await, Vec::from_iter(0..index));
     assert_eq!(new[1].propose_indexed(push(index)).await.unwrap(), (index + 1, vec![index + 1]));
-    new[0].open_session().await.unwrap();
-    assert!(matches!(new[0].propose_once(&mut session, push(0)).await, Err(Error::SessionExpired)));
 
     new.stop(0).await;
     new.open(new.options(0).restore(&other)).await.unwrap().shutdown().await.unwrap();

@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
 use std::time::Duration;
 use synod::runtime::Encoding;
-use synod::runtime::replica::{Engine, Error, MemoryStateMachine, Options, Replicated, Sandbox, Upgrade};
+use synod::runtime::replica::{Context, Engine, Error, MemoryStateMachine, Options, Replicated, Sandbox, Upgrade};
 use tokio::time::{sleep, timeout};
 
 #[derive(Serialize, Deserialize)]
@@ -68,16 +68,14 @@ impl MemoryStateMachine for New {
     type Query = ();
     type Answer = (i64, i64);
 
-    fn apply(&mut self, index: u64, command: Command) -> i64 {
-        self.apply_version(index, 1, command)
-    }
+    const USES_CONTEXT: bool = true;
 
-    fn apply_version(&mut self, _: u64, version: u32, command: Command) -> i64 {
+    fn apply_with(&mut self, context: &Context, command: Command) -> i64 {
         self.operations += 1;
         self.balance += match command {
             Add(amount) => amount,
             Pay(amount) => -amount - 1,
-            PayVersioned(amount) => -amount - i64::from(version),
+            PayVersioned(amount) => -amount - i64::from(context.version()),
             AddCount | AddRandom => 0,
         };
         self.balance

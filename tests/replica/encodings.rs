@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::HashMap;
 use std::time::Duration;
-use synod::runtime::replica::{COMMAND_LIMIT, Engine, Error, Outcome, Sandbox};
+use synod::runtime::replica::{COMMAND_LIMIT, Engine, Error, Sandbox};
 use synod::runtime::{Encoding, MemoryStateMachine, Options, Replicated};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -133,8 +133,7 @@ async fn new_members_adopt_postcard_and_a_rolling_restart_converts_the_cluster()
         cluster.addresses.push(free_address());
         cluster.start(3).await;
         cluster[0].add_voter(3, &cluster.addresses[3]).await.unwrap();
-        let session = cluster[3].open_session().await.unwrap();
-        cluster[3].propose_once(&mut session.clone(), push(1)).await.unwrap();
+        cluster[3].propose_with_key("key", push(1)).await.unwrap();
 
         for id in 0..4 {
             assert_eq!(encodings(&cluster).await, [Encoding::Postcard; 4]);
@@ -143,9 +142,7 @@ async fn new_members_adopt_postcard_and_a_rolling_restart_converts_the_cluster()
             cluster.replicas.insert(id, cluster.open(cluster.options(id).encoding(Encoding::Cbor)).await.unwrap());
         }
         assert_eq!(encodings(&cluster).await, [Encoding::Cbor; 4]);
-        let retry = cluster[0].propose_once(&mut session.clone(), push(1)).await;
-        assert_eq!(retry.unwrap_err().outcome(), Outcome::Applied);
-        assert!(matches!(cluster[0].propose_once(&mut session.clone(), push(9)).await, Err(Error::NotARetry)));
+        assert_eq!(cluster[0].propose_with_key("key", push(9)).await.unwrap(), [2]);
         assert_eq!(cluster[0].propose(push(2)).await.unwrap(), [3]);
         until_some(|| (!is_postcard(&cluster, 0)).then_some(())).await;
         cluster.stop(0).await;

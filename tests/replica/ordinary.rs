@@ -104,35 +104,6 @@ async fn a_sandbox_has_partitions_crashes_and_snapshot_transfers() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_retry_in_a_session_is_applied_once_and_gets_its_output() {
-    for engine in [Engine::Raft, Engine::MultiPaxos] {
-        let sandbox = Sandbox::new(3);
-        let replicas = three(|id| sandbox.options(id).engine(engine)).await;
-        let (first, second) = (leader(&replicas).await, (leader(&replicas).await + 1) % 3);
-        let mut session = replicas[first].open_session().await.unwrap();
-
-        // The leader logs the command and cannot commit it.
-        sandbox.partition([first]);
-        assert_eq!(replicas[first].propose_once(&mut session, add(1.0)).await.unwrap_err().outcome(), Outcome::Unknown);
-        assert_eq!(replicas[second].propose_once(&mut session, add(1.0)).await.unwrap(), Sum(1.0));
-        sandbox.heal();
-        sleep(Duration::from_secs(20)).await;
-        assert_eq!(settled(&replicas[first]).await, 1.0);
-
-        // The client restarts from a stored session, and has missed the response.
-        let stored = serde_json::to_string(&session).unwrap();
-        let restored = || serde_json::from_str::<Session>(&stored).unwrap();
-        assert_eq!(replicas[first].propose_once(&mut session, add(2.0)).await.unwrap(), Sum(3.0));
-        replicas[first].propose(add(4.0)).await.unwrap();
-        assert_eq!(replicas[second].propose_once(&mut restored(), add(2.0)).await.unwrap(), Sum(3.0));
-        assert_eq!(replicas[first].propose_once(&mut restored(), add(2.0)).await.unwrap(), Sum(3.0));
-        replicas[first].propose_once(&mut session, add(8.0)).await.unwrap();
-        assert!(matches!(replicas[first].propose_once(&mut restored(), add(2.0)).await, Err(Error::SessionExpired)));
-        assert_eq!(settled(&replicas[second]).await, 15.0);
-    }
-}
-
-#[tokio::test(start_paused = true)]
 async fn the_status_and_the_metrics_show_roles_indices_and_lag() {
     let recorder = metrics_util::debugging::DebuggingRecorder::new();
     let _guard = metrics::set_default_local_recorder(&recorder);

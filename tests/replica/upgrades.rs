@@ -282,8 +282,6 @@ async fn refused_until_all_can_decode<Old: Data + Into<i64>, New: Data + Into<i6
             );
             assert_eq!([before.unwrap(), after.unwrap()], [2, 3].map(|balance| balance + 2 * id as i64));
             assert_invalid(refused, "runs another build: cannot decode");
-            let session = &mut replica.open_session().await.unwrap();
-            assert_invalid(replica.propose_once(session, command(&changed)).await, "runs another build");
         }
         assert_eq!(balance(&old[2]).await, 5);
 

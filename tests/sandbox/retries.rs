@@ -1,4 +1,4 @@
-//! The replicated time, idempotency keys and sessions.
+//! The replicated time and idempotency keys.
 
 use serde::{Deserialize, Serialize};
 use std::path::Path;
@@ -275,7 +275,7 @@ async fn a_machine_on_disk_gets_the_time_also_after_a_transfer_and_a_restore_but
     let jobs = late.read(String::new()).await.unwrap();
     assert_eq!(jobs, first.read(String::new()).await.unwrap());
     let refusal = late.propose_with_key("a", "mail".into()).await.unwrap_err();
-    assert!(refusal.to_string().contains("use a session") && refusal.outcome() == Outcome::NotApplied);
+    assert!(refusal.to_string().contains("propose_once") && refusal.outcome() == Outcome::NotApplied);
 
     let directory = tempfile::tempdir().unwrap();
     let backup = directory.path().join("backup");
@@ -360,7 +360,6 @@ async fn files_keep_their_earlier_format_until_a_machine_uses_the_time() {
     let [before, after] = ["before", "after"].map(|name| directory.path().join(name));
     let old = Replicated::open(Timeless::default(), sandbox.options(0)).await.unwrap();
     old.propose("plain".into()).await.unwrap();
-    old.propose_once(&mut old.open_session().await.unwrap(), "in a session".into()).await.unwrap();
     old.backup(&before).await.unwrap();
     old.shutdown().await.unwrap();
 
@@ -380,43 +379,12 @@ async fn a_machine_is_told_which_declaration_it_lacks() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_retry_in_a_session_counts_as_applied_whatever_its_bytes_and_gets_its_output_after_a_restart() {
-    let sandbox = Sandbox::new(1);
-    let mut replica = open(sandbox.options(0)).await;
-    let mut session = replica.open_session().await.unwrap();
-    let job = replica.propose_once(&mut session.clone(), "at 10:00".into()).await.unwrap();
-    replica.shutdown().await.unwrap();
-    replica = open(sandbox.options(0)).await;
-    assert_eq!(replica.propose_once(&mut session.clone(), "at 10:00".into()).await.unwrap(), job);
-    let error = replica.propose_once(&mut session, "at 10:01".into()).await.unwrap_err();
-    assert!(matches!(error, Error::NotARetry) && error.outcome() == Outcome::Applied, "{error}");
-    replica.propose_once(&mut session, "next".into()).await.unwrap();
-    assert_eq!(texts(&replica).await, ["at 10:00", "next"]);
-}
-
-#[tokio::test(start_paused = true)]
-async fn thousands_of_clients_keep_their_sessions_across_a_restart() {
-    for engine in [Engine::Raft, Engine::MultiPaxos] {
-        let sandbox = Sandbox::new(1);
-        let options = || sandbox.options(0).engine(engine).log_bytes(256 << 10);
-        let replica = open(options()).await;
-        let mut opening = tokio::task::JoinSet::new();
-        for _ in 0..5000 {
-            let replica = replica.clone();
-            opening.spawn(async move { replica.open_session().await.unwrap() });
-        }
-        let sessions = opening.join_all().await;
-        let mut calls = tokio::task::JoinSet::new();
-        for mut session in sessions.clone() {
-            let replica = replica.clone();
-            calls.spawn(async move { replica.propose_once(&mut session, "first".into()).await.unwrap() });
-        }
-        calls.join_all().await;
-        replica.shutdown().await.unwrap();
-        let replica = open(options()).await;
-        for session in [&sessions[0], &sessions[4999]] {
-            assert_eq!(replica.propose_once(&mut session.clone(), "first".into()).await.unwrap().text, "first");
-            assert!(matches!(replica.propose_once(&mut session.clone(), "other".into()).await, Err(Error::NotARetry)));
-        }
+async fn a_machine_in_memory_is_told_to_use_keys_instead_of_sessions() {
+    let replica = open(Sandbox::new(1).options(0)).await;
+    let mut stored = serde_json::from_str(r#"{"id": 1, "serial": 1}"#).unwrap();
+    let retry = replica.propose_once(&mut stored, "refused".into()).await;
+    for refusal in [replica.open_session().await.unwrap_err(), retry.unwrap_err()] {
+        assert!(refusal.to_string().contains("propose_with_key") && refusal.outcome() == Outcome::NotApplied);
     }
+    assert!(texts(&replica).await.is_empty());
 }

@@ -55,11 +55,6 @@ impl Chain {
     }
 }
 
-/// Retries then meet both outputs that can be cloned and outputs that cannot.
-fn clone_most(output: &u64) -> Option<u64> {
-    (!output.is_multiple_of(4)).then_some(*output)
-}
-
 impl MemoryStateMachine for Chain {
     type Command = (u64, String);
     type Output = u64;
@@ -73,10 +68,6 @@ impl MemoryStateMachine for Chain {
         assert!(index > self.index);
         self.index = index - 1;
         self.push(command)
-    }
-
-    fn clone_output(output: &u64) -> Option<u64> {
-        clone_most(output)
     }
 
     fn query(&self, (): ()) {}
@@ -105,6 +96,8 @@ impl DiskStateMachine for Chain {
     type Output = u64;
     type Part = Part;
 
+    const OUTPUTS: OutputCodec<u64> = OutputCodec::serde();
+
     fn applied(&self) -> Result<u64, MachineError> {
         Ok(self.index)
     }
@@ -112,10 +105,6 @@ impl DiskStateMachine for Chain {
     fn apply(&mut self, index: u64, command: Self::Command) -> Result<u64, MachineError> {
         assert_eq!(index, self.index + 1);
         Ok(MemoryStateMachine::apply(self, index, command))
-    }
-
-    fn clone_output(output: &u64) -> Option<u64> {
-        clone_most(output)
     }
 
     fn state_digest(&self) -> Result<Option<u64>, MachineError> {

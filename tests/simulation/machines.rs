@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex};
 use synod::consensus::replicated_log::StateMachine;
 use synod::replication::primary_backup::arbitration::{self, Arbitration};
 use synod::replication::view::View;
-use synod::runtime::replica::{self, MemoryStateMachine};
+use synod::runtime::replica::{self, Context, MemoryStateMachine, OutputCodec};
 use synod::service::key_value::keyspace::Keyspace;
 use synod::service::key_value::{self, Condition, KeyValue};
 use synod::testing::{Coverage, check_machine};
@@ -298,53 +298,46 @@ fn an_ordinary_machine_may_have_hash_maps_but_not_depend_on_their_order() {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Versioned(u64);
 
-/// An output that says how it is copied.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-enum Copying {
+enum Storing {
     Faithfully,
-    Never,
     Wrongly,
-    WithPanic,
+}
+
+/// An output whose encoding omits a field.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+struct Lossy {
+    #[serde(skip)]
+    is_set: bool,
 }
 
 impl MemoryStateMachine for Versioned {
-    type Command = Copying;
-    type Output = Copying;
+    type Command = Storing;
+    type Output = Lossy;
     type Query = ();
     type Answer = ();
 
-    fn apply(&mut self, _: u64, _: Copying) -> Copying {
-        unreachable!("a replica calls only `apply_version`")
-    }
+    const USES_CONTEXT: bool = true;
+    const OUTPUTS: OutputCodec<Lossy> = OutputCodec::serde();
 
-    fn apply_version(&mut self, index: u64, version: u32, command: Copying) -> Copying {
+    fn apply_with(&mut self, context: &Context, command: Storing) -> Lossy {
         self.0 += 1;
-        assert_eq!((index, version), (self.0, 0));
-        command
+        assert_eq!((context.index(), context.version()), (self.0, 0));
+        Lossy { is_set: command == Storing::Wrongly }
     }
 
     fn query(&self, (): ()) {}
-
-    fn clone_output(output: &Copying) -> Option<Copying> {
-        match output {
-            Copying::Faithfully | Copying::Wrongly => Some(Copying::Faithfully),
-            Copying::Never => None,
-            Copying::WithPanic => panic!("this output has no copy"),
-        }
-    }
 }
 
 #[test]
-fn an_ordinary_machine_gets_its_commands_through_apply_version() {
-    assert_eq!(replica::check_machine(Versioned(0), [Copying::Faithfully], |_| true).log_length, 12);
-    let text = failure(|| replica::check_machine(Versioned(0), [Copying::Never], |machine| machine.0 < 3));
-    assert!(text.starts_with("the invariant is violated") && text.ends_with("log: [Never, Never, Never]"), "{text}");
+fn an_ordinary_machine_gets_its_commands_through_apply_with() {
+    assert_eq!(replica::check_machine(Versioned(0), [Storing::Faithfully], |_| true).log_length, 12);
+    let text = failure(|| replica::check_machine(Versioned(0), [Storing::Faithfully], |machine| machine.0 < 2));
+    assert!(text.starts_with("the invariant is violated") && text.ends_with("log: [Faithfully, Faithfully]"), "{text}");
 }
 
 #[test]
-fn clone_output_must_return_a_copy_without_a_panic() {
-    for command in [Copying::Wrongly, Copying::WithPanic] {
-        let text = failure(|| replica::check_machine(Versioned(0), [Copying::Faithfully, command], |_| true));
-        assert!(text.contains("panicked") && text.ends_with(&format!("log: [{command:?}]")), "{text}");
-    }
+fn a_stored_output_must_equal_the_original() {
+    let text = failure(|| replica::check_machine(Versioned(0), [Storing::Faithfully, Storing::Wrongly], |_| true));
+    assert!(text.contains("panicked") && text.ends_with("log: [Wrongly]"), "{text}");
 }

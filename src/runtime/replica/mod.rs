@@ -51,7 +51,7 @@
 //! A successful proposal is applied exactly once, in the same order on all replicas. A failed one reports [whether it
 //! was applied](Error::outcome). The outcome is unknown only if the replica that accepted the proposal stops, or loses
 //! contact with the majority for longer than the timeout. To retry such a command safely, propose it with a
-//! [key](Replica::propose_with_key), or in a [session](Replica::propose_once).
+//! [key](Replica::propose_with_key), or for a machine on disk in a [session](Replica::propose_once).
 //!
 //! A state machine must be deterministic, and must not panic on any command: every replica would stop at that command,
 //! at every start. A panic in a query fails only that call. A replica whose state [differs](Options::compare_states)

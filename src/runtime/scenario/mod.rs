@@ -84,10 +84,14 @@ impl Scenario {
     }
 
     /// Simulates replicas of a [`StateMachine`]. `initial` returns its initial state.
-    pub fn checkable<M: StateMachine<Command: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>>(
+    pub fn checkable<M>(
         initial: impl Fn() -> M + Send + Sync + 'static,
         command: impl Fn(u64) -> M::Command + Send + Sync + 'static,
-    ) -> Self {
+    ) -> Self
+    where
+        M: StateMachine<Command: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>,
+        M::Output: Serialize + DeserializeOwned,
+    {
         Self::of_replicas(observed::checkable(initial), false, command)
     }
 

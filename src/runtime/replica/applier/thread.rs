@@ -133,8 +133,7 @@ impl<A: Application> Thread<A> {
             // On a slow disk, commands must get their turn too.
             self.next_poll = Instant::now() + POLL.get();
         } else if self.unflushed > 0 && self.progress.1.elapsed() >= IDLE.get() {
-            let is_cheap = |journal: &Journal| journal.is_small() && !self.outputs.need_journal(journal.base);
-            let takes_snapshot = self.machine.journal().is_some_and(is_cheap);
+            let takes_snapshot = self.machine.journal().is_some_and(Journal::is_small);
             if takes_snapshot { self.checkpoint() } else { self.flush() }.map_err(Error::machine)?;
         }
         self.obtain_first_state(false)?;
@@ -327,7 +326,7 @@ impl<A: Application> Thread<A> {
         if self.full_since.is_some_and(|since| since.elapsed() < IDLE.get()) {
             return Ok(());
         }
-        match self.flush_machine() {
+        match self.saving(A::flush) {
             Err(error) if is_harmless(&error) => {
                 self.shared.note(error.to_string());
                 // A state that cannot be encoded is the same on all replicas, so another leader would not help.
@@ -344,13 +343,6 @@ impl<A: Application> Thread<A> {
             }
         }
         Ok(())
-    }
-
-    fn flush_machine(&mut self) -> Result<(), MachineError> {
-        if let Some(journal) = self.machine.journal_mut() {
-            journal.is_needed_for_retries = self.outputs.need_journal(journal.base);
-        }
-        self.saving(A::flush)
     }
 }
 

@@ -3,6 +3,7 @@
 use super::handle::Replica;
 use crate::runtime::replica::error::{Error, Outcome};
 use crate::runtime::replica::log::command::Command;
+use crate::runtime::replica::machine::application::Retries;
 use crate::runtime::replica::shared::call::Action;
 use crate::runtime::replica::values::encoding::Blob;
 use crate::runtime::replica::values::envelope::Request;
@@ -20,7 +21,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// The cluster remembers a key for [a day](super::Options::key_retention). A call after that is a new request, and
     /// its command is applied. All callers share one set of keys, so prefix a key that a client chooses with its name.
     ///
-    /// The machine must be a [`MemoryStateMachine`](super::MemoryStateMachine) that declares
+    /// The machine must be in memory. A [`MemoryStateMachine`](super::MemoryStateMachine) must also declare
     /// [`OUTPUTS`](super::MemoryStateMachine::OUTPUTS).
     ///
     /// A repeated key takes an index in the log. The machine and [`applied`](Self::applied) never see it, so their
@@ -31,7 +32,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// After any error it is safe to call again with the same key. The [outcome](Error::outcome) describes this attempt
     /// alone, so an earlier one may have been applied. The errors are those of [`propose`](Self::propose), and:
     ///
-    /// - [`Error::Invalid`] if the key does not have 1 to 1,024 bytes, or the machine does not declare `OUTPUTS`.
+    /// - [`Error::Invalid`] if the key does not have 1 to 1,024 bytes, or the machine has no keys.
     /// - [`Error::TooManyKeys`] if the key is new, and the others fill their [limit](super::Options::key_bytes).
     /// - [`Error::OutputLost`] if the first output could not be stored, or is not of the present type; see
     ///   [`Upgrade::outputs`](super::Upgrade::outputs).
@@ -67,12 +68,18 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     }
 
     fn check_key(&self, key: &[u8]) -> Result<Blob, Error> {
-        if !self.shared.declared.keeps_outputs {
-            return Err(Error::Invalid(
-                "keys need a MemoryStateMachine that declares \
-                 `const OUTPUTS: OutputCodec<Self::Output> = OutputCodec::serde();`; otherwise use a session"
-                    .into(),
-            ));
+        match self.shared.declared.retries {
+            Retries::Keys => {}
+            Retries::Sessions => {
+                return Err(Error::Invalid("a machine on disk has no keys; retry with propose_once instead".into()));
+            }
+            Retries::Unsupported => {
+                return Err(Error::Invalid(
+                    "keys need a MemoryStateMachine that declares \
+                     `const OUTPUTS: OutputCodec<Self::Output> = OutputCodec::serde();`"
+                        .into(),
+                ));
+            }
         }
         // An empty key is a missing one, and would make all such requests the same.
         if !(1..=KEY_LIMIT).contains(&key.len()) {

@@ -1,22 +1,20 @@
-//! Client sessions, in which a command can be retried after an unknown outcome.
+//! Client sessions, in which a command of a machine on disk can be retried after an unknown outcome.
 
 use super::handle::Replica;
 use crate::runtime::Encoding;
-use crate::runtime::host::Feature;
 use crate::runtime::replica::error::{Error, Outcome};
 use crate::runtime::replica::log::command::Command;
+use crate::runtime::replica::machine::application::Retries;
 use crate::runtime::replica::shared::call::Action;
 use crate::runtime::replica::values::encoding::Blob;
-use crate::runtime::replica::values::envelope::Request;
-use crate::runtime::replica::values::tagged::Tagged;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 /// A client's session, for [`Replica::propose_once`]. It works on every replica of its cluster, and can be stored, so
 /// that a client can retry after its own restart.
 ///
-/// A cluster keeps the 250,000 sessions that were used most recently. If requests have names of their own, a
-/// [key](Replica::propose_with_key) is simpler.
+/// Only a [`DiskStateMachine`](super::DiskStateMachine) has sessions; a machine in memory has
+/// [keys](Replica::propose_with_key). A cluster keeps the 250,000 sessions that were used most recently.
 ///
 /// A restored or recovered cluster has none of the old cluster's sessions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,8 +37,10 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     ///
     /// # Errors
     ///
-    /// See [`propose`](Self::propose). It is always safe to call again.
+    /// [`Error::Invalid`] if the machine is in memory, and the errors of [`propose`](Self::propose). It is always safe
+    /// to call again.
     pub async fn open_session(&self) -> Result<Session, Error> {
+        self.check_sessions()?;
         loop {
             match self.call(Action::OpenSession).await {
                 Err(Error::OutputLost) => {}
@@ -55,10 +55,8 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// The session moves on once the command is known to be applied. Until then each call is a retry, whatever its
     /// command is. To propose another command, call [`Session::skip`] first.
     ///
-    /// If the machine declares [`OUTPUTS`](super::MemoryStateMachine::OUTPUTS), the cluster keeps the session's last
-    /// output as it keeps that of a key. Otherwise a replica that has already returned the output needs a
-    /// [copy](super::MemoryStateMachine::clone_output), which it keeps for the last 1,024 sessions, and not across a
-    /// restart or a snapshot transfer.
+    /// A replica that has already returned the output needs [`OUTPUTS`](super::DiskStateMachine::OUTPUTS) to return it
+    /// again. It keeps the outputs of the last 1,024 sessions, and not across a restart or a snapshot transfer.
     ///
     /// # Errors
     ///
@@ -67,9 +65,12 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     ///   have no fixed encoding, so two of them count as the same if they differ only in the order of their bytes.
     /// - [`Error::OutputLost`] if this replica no longer has the output.
     /// - [`Error::SessionExpired`].
+    /// - [`Error::Invalid`] if the machine is in memory.
     pub async fn propose_once(&self, session: &mut Session, command: C) -> Result<O, Error> {
-        let (Session { id, serial }, bytes) = (session.clone(), self.encode(command)?);
-        let command = self.keeping_output(self.tag(bytes.clone(), id).await?);
+        self.check_sessions()?;
+        let Session { id, serial } = *session;
+        let bytes = self.encode(command)?;
+        let command = Command::from(self.tag(bytes.clone(), id).await?);
         let mut is_unordered = false;
         let mut is_submitted = false;
         let result = loop {
@@ -89,17 +90,11 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
         result
     }
 
-    /// Asks the cluster to store the command's output, if it can. A session works without that.
-    fn keeping_output(&self, command: Tagged) -> Command {
-        let shared = &self.shared;
-        if !shared.declared.keeps_outputs
-            || !shared.has_room_for_keys()
-            || !shared.members.has_started(Feature::Context)
-        {
-            return command.into();
+    fn check_sessions(&self) -> Result<(), Error> {
+        if self.shared.declared.retries == Retries::Sessions {
+            return Ok(());
         }
-        let request = Request::Session { session: command.session, retention_millis: shared.retention.millis() };
-        Command::enveloped(request, command)
+        Err(Error::Invalid("only a machine on disk has sessions; retry with propose_with_key instead".into()))
     }
 }
 

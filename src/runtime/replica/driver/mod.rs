@@ -30,6 +30,7 @@ use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::actor::{Indication, Note, Readiness, Request};
 use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::log::engine::Engine;
+use crate::runtime::replica::machine::application::Retries;
 use crate::runtime::replica::shared::call::{Action, Call, Input};
 use crate::runtime::replica::shared::{Senders, Shared};
 use crate::runtime::replica::versions::probe::Prober;
@@ -128,7 +129,7 @@ impl<O: Send + 'static> Driver<O> {
         Driver {
             deployment: Deployment::new(program, shared.participant.is_withdrawing()),
             clocks: Clocks::new(shared.id.into()),
-            reads_clocks: shared.declared.uses_context || shared.declared.keeps_outputs,
+            reads_clocks: shared.declared.uses_context || shared.declared.retries == Retries::Keys,
             is_missing_time: false,
             node,
             applier,

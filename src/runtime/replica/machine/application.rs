@@ -1,6 +1,7 @@
 //! The replica's interface to the application's state machine, in terms of encoded values.
 
 use super::keys::Name;
+use super::output_codec::OutputCodec;
 use super::runtime_state::RuntimeState;
 use crate::runtime::Encoding;
 use crate::runtime::codec::Format;
@@ -20,6 +21,7 @@ pub(crate) trait Application: Send + 'static {
     type Output: Send + 'static;
 
     const IS_ON_DISK: bool;
+    const OUTPUTS: OutputCodec<Self::Output>;
 
     /// A machine on disk has no large values, and may run under a limit that counts unused stack.
     fn has_deep_stack() -> bool {
@@ -66,16 +68,10 @@ pub(crate) trait Application: Send + 'static {
     fn applied(&self) -> Result<u64, MachineError>;
     fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<Self::Output>, MachineError>;
     fn digest(&self) -> Result<Option<Digest>, MachineError>;
-    fn clone_output(output: &Self::Output) -> Option<Self::Output>;
 
     /// Returns the state, if the digest is computed from its serialized form.
     fn specimen(&self) -> Option<Box<dyn Specimen + '_>> {
         None
-    }
-
-    /// Applies the commands since the last snapshot to a copy of it, if they include the `needed` index.
-    fn recompute_outputs(&self, _needed: u64, _each: &mut dyn FnMut(u64, Self::Output)) -> Result<(), MachineError> {
-        Ok(())
     }
 
     fn flush(&mut self) -> Result<(), MachineError>;
@@ -96,13 +92,24 @@ pub(crate) trait Application: Send + 'static {
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError>;
 }
 
-/// What the machine's trait declares. Either makes this replica write envelopes.
+/// What the machine's trait declares.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Declared {
     pub uses_context: bool,
-    pub keeps_outputs: bool,
+    pub retries: Retries,
     /// Whether it is that of a [standalone](super::locks::standalone) cluster of locks.
     pub has_only_locks: bool,
+}
+
+/// The way in which a client retries a command without applying it twice.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Retries {
+    /// The machine is in memory, and its outputs cannot be stored.
+    Unsupported,
+    /// The machine is in memory, and the runtime stores its keys and outputs in the same snapshots.
+    Keys,
+    /// The machine is on disk. The runtime can store nothing atomically with it, so the log keeps the sessions.
+    Sessions,
 }
 
 /// What a committed command has done.

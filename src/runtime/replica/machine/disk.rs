@@ -1,7 +1,8 @@
 //! State machines that keep their state on disk.
 
-use super::application::{Application, Declared, Effect, Invocation};
+use super::application::{Application, Declared, Effect, Invocation, Retries};
 use super::context::Context;
+use super::output_codec::OutputCodec;
 use crate::runtime::codec::Format;
 use crate::runtime::codec::{Digest, check_postcard};
 use crate::runtime::replica::error::MachineError;
@@ -35,31 +36,25 @@ pub trait DiskStateMachine: Send + 'static {
     /// [`MemoryStateMachine::USES_CONTEXT`](super::MemoryStateMachine::USES_CONTEXT).
     const USES_CONTEXT: bool = false;
 
+    /// Set it to [`OutputCodec::serde()`] to use [sessions](super::Replica::propose_once). A replica then keeps a copy
+    /// of the outputs that a retry may need. Without it, only the first attempt at each replica gets the output.
+    const OUTPUTS: OutputCodec<Self::Output> = OutputCodec::none();
+
     /// Returns the index of the last command that was applied, or 0 if there was none.
     fn applied(&self) -> Result<u64, MachineError>;
 
     /// Applies a command, whose [index](Context::index) is one more than the last. The change need not be durable yet.
     ///
     /// It needs [`USES_CONTEXT`](Self::USES_CONTEXT). A replica calls only this method, whose default calls
-    /// [`apply_version`](Self::apply_version).
+    /// [`apply`](Self::apply).
     fn apply_with(&mut self, context: &Context<'_>, command: Self::Command) -> Result<Self::Output, MachineError> {
         context.ignore();
-        self.apply_version(context.index(), context.version(), command)
+        self.apply(context.index(), command)
     }
 
     /// Like [`apply_with`](Self::apply_with), for a machine that needs only the index. It must implement one of them.
     fn apply(&mut self, _index: u64, _command: Self::Command) -> Result<Self::Output, MachineError> {
         Err("a state machine must implement `apply_with` or `apply`".into())
-    }
-
-    /// Like [`apply`](Self::apply), with the [version](Context::version) that is in effect. The default calls `apply`.
-    fn apply_version(
-        &mut self,
-        index: u64,
-        _version: u32,
-        command: Self::Command,
-    ) -> Result<Self::Output, MachineError> {
-        self.apply(index, command)
     }
 
     /// Returns a checksum of the state, which replicas [compare](super::Options::compare_states). It must not depend on
@@ -89,14 +84,6 @@ pub trait DiskStateMachine: Send + 'static {
         index: u64,
         parts: impl Iterator<Item = Result<Self::Part, MachineError>>,
     ) -> Result<(), MachineError>;
-
-    /// Returns a copy of an output, which the replica keeps for a [retry](super::Replica::propose_once). An application
-    /// that uses sessions should return `Some(output.clone())`.
-    ///
-    /// Without a copy, only the first attempt at each replica gets the output.
-    fn clone_output(_output: &Self::Output) -> Option<Self::Output> {
-        None
-    }
 }
 
 pub(crate) struct OnDisk<M>(pub M);
@@ -105,6 +92,7 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
     type Output = M::Output;
 
     const IS_ON_DISK: bool = true;
+    const OUTPUTS: OutputCodec<M::Output> = M::OUTPUTS;
 
     fn format() -> Format {
         Format::of::<M::Command, M::Part>()
@@ -115,7 +103,7 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
     }
 
     fn declared(&self) -> Declared {
-        Declared { uses_context: M::USES_CONTEXT, keeps_outputs: false, has_only_locks: false }
+        Declared { uses_context: M::USES_CONTEXT, retries: Retries::Sessions, has_only_locks: false }
     }
 
     fn applied(&self) -> Result<u64, MachineError> {
@@ -137,10 +125,6 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
 
     fn flush(&mut self) -> Result<(), MachineError> {
         self.0.flush()
-    }
-
-    fn clone_output(output: &M::Output) -> Option<M::Output> {
-        M::clone_output(output)
     }
 
     fn read(&self, query: &[u8]) -> Result<Option<M::Output>, MachineError> {

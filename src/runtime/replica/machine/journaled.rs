@@ -1,6 +1,6 @@
 //! Makes a state machine in memory durable with a [`Journal`], so that it runs like one on disk.
 
-use super::application::{Application, Declared, Effect, Invocation};
+use super::application::{Application, Declared, Effect, Invocation, Retries};
 use super::context::Context;
 use super::keys::Name;
 use super::locks::queues::Queues;
@@ -30,8 +30,6 @@ pub(crate) trait State: Sized + Send + 'static {
     fn format() -> Format;
     fn check_postcard() -> Result<(), String>;
     fn apply(&mut self, context: &Context<'_>, command: &[u8]) -> Result<Self::Output, MachineError>;
-    fn clone_output(output: &Self::Output) -> Option<Self::Output>;
-
     fn read(&self, query: &[u8]) -> Result<Option<Self::Output>, MachineError>;
     fn value(&self) -> &dyn Any;
     fn snapshot(&self, size: usize, encoding: Encoding) -> Result<OwnedChunks, MachineError>;
@@ -77,13 +75,7 @@ impl<S: State> Whole<S> {
     }
 
     /// Applies an entry of a journal with this tag.
-    fn replay(
-        &mut self,
-        index: u64,
-        tag: Tag,
-        entry: &[u8],
-        upgrades: &Upgrades,
-    ) -> Result<Effect<S::Output>, MachineError> {
+    fn replay(&mut self, index: u64, tag: Tag, entry: &[u8], upgrades: &Upgrades) -> Result<(), MachineError> {
         let (envelope, stored) = Envelope::split(tag, entry)?;
         let envelope = envelope.as_ref();
         let mut command = Blob::from(stored);
@@ -91,7 +83,7 @@ impl<S: State> Whole<S> {
             command = upgrades.command(tag, &command)?.into_owned();
         }
         let invocation = Invocation { index, version: tag.version, envelope, command: command.bytes(), stored };
-        self.runtime.apply(&mut self.state, invocation)
+        self.runtime.apply(&mut self.state, invocation).map(drop)
     }
 }
 
@@ -110,7 +102,7 @@ impl<S: State> Journaled<S> {
             self.whole = self.whole.restored(&mut parts, &upgrades)?;
         }
         drop(parts);
-        let mut apply = |index, tag, entry: &[u8]| self.whole.replay(index, tag, entry, &upgrades).map(drop);
+        let mut apply = |index, tag, entry: &[u8]| self.whole.replay(index, tag, entry, &upgrades);
         self.journal.replay(&header, reader, &mut apply)
     }
 
@@ -131,6 +123,7 @@ impl<S: State> Application for Journaled<S> {
     type Output = S::Output;
 
     const IS_ON_DISK: bool = false;
+    const OUTPUTS: OutputCodec<S::Output> = S::OUTPUTS;
 
     fn format() -> Format {
         S::format()
@@ -142,7 +135,8 @@ impl<S: State> Application for Journaled<S> {
 
     fn declared(&self) -> Declared {
         let has_only_locks = self.whole.state.value().is::<Queues>();
-        Declared { uses_context: S::USES_CONTEXT, keeps_outputs: S::OUTPUTS.keeps_outputs(), has_only_locks }
+        let retries = if S::OUTPUTS.keeps_outputs() { Retries::Keys } else { Retries::Unsupported };
+        Declared { uses_context: S::USES_CONTEXT, retries, has_only_locks }
     }
 
     fn runtime(&self) -> Option<&RuntimeState> {
@@ -196,26 +190,6 @@ impl<S: State> Application for Journaled<S> {
     fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<S::Output>, MachineError> {
         self.with_journal(|journal, snapshot| journal.push(invocation.envelope, invocation.stored, snapshot))?;
         self.whole.runtime.apply(&mut self.whole.state, invocation)
-    }
-
-    fn clone_output(output: &S::Output) -> Option<S::Output> {
-        S::clone_output(output)
-    }
-
-    fn recompute_outputs(&self, needed: u64, each: &mut dyn FnMut(u64, S::Output)) -> Result<(), MachineError> {
-        let journal @ Journal { upgrades, base, version, .. } = &self.journal;
-        if !journal.is_complete() || *base >= needed {
-            return Ok(());
-        }
-        let embedded = Tag::new(*version, Encoding::Cbor);
-        let mut parts = journal.parts()?.map(|part| upgrades.part(embedded, part?));
-        let mut copy = self.whole.restored(&mut parts, upgrades)?;
-        for (index, entry) in (base + 1..).zip(journal.commands_after(*base)?) {
-            if let Effect::Applied(output) = copy.replay(index, embedded, &entry?, upgrades)? {
-                each(index, output);
-            }
-        }
-        Ok(())
     }
 
     fn flush(&mut self) -> Result<(), MachineError> {

@@ -34,16 +34,15 @@ pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
     /// Must be `true` if the machine implements [`apply_with`](Self::apply_with). Otherwise the replica stops at the
     /// first command, and says so.
     ///
-    /// It puts the time on each command. Releases of Synod without [`Context`] cannot read that, so the cluster can no
-    /// longer return to one.
+    /// It puts the time on each command.
     const USES_CONTEXT: bool = false;
 
     /// Set it to [`OutputCodec::serde()`] to use [keys](super::Replica::propose_with_key). Every replica then stores
-    /// the outputs that a retry may need, also those of sessions.
+    /// the outputs that a retry may need.
     const OUTPUTS: OutputCodec<Self::Output> = OutputCodec::none();
 
     /// Applies a command, with its index, version and time. It needs [`USES_CONTEXT`](Self::USES_CONTEXT). A replica
-    /// calls only this method, whose default calls [`apply_version`](Self::apply_version).
+    /// calls only this method, whose default calls [`apply`](Self::apply).
     ///
     /// ```
     /// use std::time::{Duration, SystemTime};
@@ -71,7 +70,7 @@ pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
     /// ```
     fn apply_with(&mut self, context: &Context<'_>, command: Self::Command) -> Self::Output {
         context.ignore();
-        self.apply_version(context.index(), context.version(), command)
+        self.apply(context.index(), command)
     }
 
     /// Applies a command, in a machine that needs only its [index](Context::index).
@@ -81,11 +80,6 @@ pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
     /// The default panics, because a machine must implement this method or [`apply_with`](Self::apply_with).
     fn apply(&mut self, _index: u64, _command: Self::Command) -> Self::Output {
         panic!("a state machine must implement `apply_with` or `apply`")
-    }
-
-    /// Like [`apply`](Self::apply), with the [version](Context::version) that is in effect. The default calls `apply`.
-    fn apply_version(&mut self, index: u64, _version: u32, command: Self::Command) -> Self::Output {
-        self.apply(index, command)
     }
 
     /// Answers a query. A panic fails only that call.
@@ -99,15 +93,6 @@ pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
     /// build, which `std`'s hashers do not promise. A release that computes it differently needs a new
     /// [version](crate::runtime::replica::Upgrade). Commands wait while it is computed.
     fn state_digest(&self) -> Option<u64> {
-        None
-    }
-
-    /// Returns a copy of an output, which the replica keeps for a [retry](super::Replica::propose_once). An application
-    /// that uses sessions should declare [`OUTPUTS`](Self::OUTPUTS), or else return `Some(output.clone())`.
-    ///
-    /// Without a copy, the replica recomputes the output by applying its journal to a second instance of the machine.
-    /// Calls wait meanwhile. That fails if it has taken a snapshot since, or if such replays have recently been slow.
-    fn clone_output(_output: &Self::Output) -> Option<Self::Output> {
         None
     }
 }
@@ -132,10 +117,6 @@ impl<M: MemoryStateMachine> State for Ordinary<M> {
         let output = self.0.apply_with(context, encoding::decode(command)?);
         context.check_declared(M::USES_CONTEXT)?;
         Ok(output)
-    }
-
-    fn clone_output(output: &M::Output) -> Option<M::Output> {
-        M::clone_output(output)
     }
 
     fn read(&self, _: &[u8]) -> Result<Option<M::Output>, MachineError> {
@@ -189,8 +170,11 @@ impl<M: Clone> Checkable<M> {
 impl<M> State for Checkable<M>
 where
     M: StateMachine<Command: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>,
+    M::Output: Serialize + DeserializeOwned,
 {
     type Output = M::Output;
+
+    const OUTPUTS: OutputCodec<M::Output> = OutputCodec::serde();
 
     fn format() -> Format {
         Format::of::<M::Command, M::Part>()
@@ -202,10 +186,6 @@ where
 
     fn apply(&mut self, _: &Context<'_>, command: &[u8]) -> Result<M::Output, MachineError> {
         Ok(self.current.apply(&encoding::decode(command)?))
-    }
-
-    fn clone_output(output: &M::Output) -> Option<M::Output> {
-        Some(output.clone())
     }
 
     fn read(&self, query: &[u8]) -> Result<Option<M::Output>, MachineError> {

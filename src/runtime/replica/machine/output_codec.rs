@@ -30,7 +30,7 @@ impl<O> OutputCodec<O> {
         OutputCodec(None)
     }
 
-    pub(crate) fn keeps_outputs(&self) -> bool {
+    pub(crate) const fn keeps_outputs(&self) -> bool {
         self.0.is_some()
     }
 
@@ -42,6 +42,13 @@ impl<O> OutputCodec<O> {
     /// Returns `None` if outputs are not stored.
     pub(crate) fn decode(&self, bytes: &[u8]) -> Option<Result<O, MachineError>> {
         self.0.as_ref().map(|functions| (functions.decode)(bytes))
+    }
+
+    /// Returns an output as a retry gets it, or `None` if it cannot be stored.
+    pub(crate) fn copy(&self, output: &O) -> Option<O> {
+        let encoded = self.encode(output)?;
+        let bytes = encoded.inspect_err(|error| tracing::error!("cannot store an output for a retry: {error}")).ok()?;
+        self.decode(&bytes)?.ok()
     }
 }
 

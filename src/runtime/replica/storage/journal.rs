@@ -57,8 +57,6 @@ pub(crate) struct Journal {
     pub layout: Layout,
     /// Pins a journal that has the program's version.
     pub is_held: bool,
-    /// Whether a retry may need the commands since the snapshot. They are then kept until the file has doubled.
-    pub is_needed_for_retries: bool,
     /// The length of the file, and of the snapshot in it. `None` if the file must be replaced.
     lengths: Option<(u64, u64)>,
     min_growth: u64,
@@ -81,7 +79,6 @@ impl Journal {
             version: 0,
             layout: Layout::plain(Encoding::Postcard),
             is_held: false,
-            is_needed_for_retries: false,
             lengths: None,
             min_growth,
             retry_length: 0,
@@ -178,7 +175,7 @@ impl Journal {
             self.extend();
         }
         if self.index == 0 && self.lengths.is_none() && !self.is_pinned() {
-            // The outputs of the first commands can then be recomputed. The next flush reports a failure.
+            // The file can then take commands even if no later state can be encoded. The next flush reports a failure.
             let _ = self.write_snapshot(snapshot);
         }
         self.index += 1;
@@ -304,7 +301,7 @@ impl Journal {
     fn is_snapshot_due(&self, length: u64, snapshot: u64) -> bool {
         let added = self.pending_bytes();
         let has_doubled = length + added >= snapshot.saturating_add(snapshot.max(self.min_growth));
-        let is_cheaper = added > snapshot * SNAPSHOT_COST.get() && !self.is_needed_for_retries;
+        let is_cheaper = added > snapshot * SNAPSHOT_COST.get();
         (has_doubled || is_cheaper) && length + added >= self.retry_length
     }
 
@@ -404,7 +401,6 @@ mod tests {
         };
         assert_eq!(flush(20, |_| {}), (20, 1));
         assert_eq!(flush(12, |_| {}), (0, 4));
-        assert_eq!(flush(20, |journal| journal.is_needed_for_retries = true), (0, 6));
         assert_eq!(flush(20, |journal| journal.is_held = true), (0, 6));
     }
 

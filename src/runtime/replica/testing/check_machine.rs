@@ -10,7 +10,6 @@ use serde::de::DeserializeOwned;
 use std::cmp::Ordering;
 use std::fmt::{self, Debug};
 use std::hash::{DefaultHasher, Hash, Hasher};
-use std::iter;
 use std::time::{Duration, UNIX_EPOCH};
 
 /// The version that is in effect on a replica without upgrades.
@@ -25,9 +24,8 @@ const START: Duration = Duration::from_secs(1_800_000_000);
 /// | method | is called |
 /// | --- | --- |
 /// | [`apply_with`](MemoryStateMachine::apply_with) | for each command, with version 0 and a time that grows by 1 s |
-/// | `apply_version`, `apply` | only through `apply_with`, as on a replica |
+/// | `apply` | only through `apply_with`, as on a replica |
 /// | [`OUTPUTS`](MemoryStateMachine::OUTPUTS) | on each output, which must be decoded as an equal one |
-/// | [`clone_output`](MemoryStateMachine::clone_output) | on each output and its copy, which must be equal |
 /// | [`query`](MemoryStateMachine::query) | never, because no query is given; call it in `invariant` |
 ///
 /// Later versions are not checked, because the [options](super::Options::upgrade) declare them, and not the machine.
@@ -87,11 +85,8 @@ fn apply<M: MemoryStateMachine>(machine: &mut M, index: u64, command: &Encoded) 
     output
 }
 
-/// A replica keeps a copy of an output, and answers each retry with a copy of that copy.
-fn check_copies<M: MemoryStateMachine<Output: Debug + PartialEq>>(output: &M::Output) {
-    for copy in iter::successors(M::clone_output(output), M::clone_output).take(2) {
-        assert!(copy == *output, "`clone_output` does not return a copy\n  output: {output:?}\n  copy: {copy:?}");
-    }
+/// A replica answers a retry with the output that it has stored.
+fn check_stored<M: MemoryStateMachine<Output: Debug + PartialEq>>(output: &M::Output) {
     if let Some(stored) = M::OUTPUTS.encode(output) {
         let stored = stored.unwrap_or_else(|error| panic!("cannot store the output {output:?}: {error}"));
         let copy = M::OUTPUTS.decode(&stored).and_then(Result::ok);
@@ -176,7 +171,7 @@ where
         (self.hash, command).hash(&mut hasher);
         (self.hash, self.value.index) = (hasher.finish(), self.value.index + 1);
         let output = apply(&mut self.value.machine, self.value.index, command);
-        check_copies::<M>(&output);
+        check_stored::<M>(&output);
         Compared { value: output, hash: 0 }
     }
 

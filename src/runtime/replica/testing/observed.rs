@@ -10,7 +10,7 @@ use crate::runtime::replica::applier::outputs::KEPT_OUTPUTS;
 use crate::runtime::replica::calls::handle::Replica;
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::log::engine;
-use crate::runtime::replica::machine::application::{Application, Declared, Effect, Invocation, restore};
+use crate::runtime::replica::machine::application::{Application, Declared, Effect, Invocation, Retries, restore};
 use crate::runtime::replica::machine::context::Context;
 use crate::runtime::replica::machine::disk::{DiskStateMachine, OnDisk};
 use crate::runtime::replica::machine::journaled::{Journaled, State};
@@ -28,7 +28,7 @@ use crate::runtime::replica::values::envelope::Envelope;
 use crate::runtime::replica::values::layout::Layout;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
-use serde::{Serialize, de::DeserializeOwned};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::any::Any;
 use std::borrow::Cow;
 use std::cell::Cell;
@@ -65,7 +65,7 @@ impl From<Query> for Command {
 pub type Opener = Arc<dyn Fn(Options, Observer) -> BoxFuture<Result<Replica<Command, Output>, Error>> + Send + Sync>;
 
 /// The output of every command and query.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub struct Output {
     pub index: u64,
     /// A digest of the state at that index. A large state has one only at some indices.
@@ -76,7 +76,7 @@ pub struct Output {
     pub version: u32,
     /// The time of the command, in milliseconds.
     pub time: u64,
-    /// Whether the application's output can be cloned.
+    /// Whether the application's output can be copied.
     pub has_copy: bool,
     /// In the output of [`Query::State`], whether the runtime compares the states of this machine.
     pub is_compared: bool,
@@ -104,6 +104,7 @@ pub fn in_memory<M: MemoryStateMachine>(new: impl Fn() -> M + Send + Sync + 'sta
 pub fn checkable<M>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener
 where
     M: StateMachine<Command: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>,
+    M::Output: Serialize + DeserializeOwned,
 {
     opener::<M::Command, _>(move |observer| journaled(Checkable::new(new()), observer))
 }
@@ -128,7 +129,11 @@ pub fn version(replica: &Replica<Command, Output>) -> u32 {
 }
 
 pub fn has_keys(replica: &Replica<Command, Output>) -> bool {
-    replica.shared.declared.keeps_outputs
+    replica.shared.declared.retries == Retries::Keys
+}
+
+pub fn has_sessions(replica: &Replica<Command, Output>) -> bool {
+    replica.shared.declared.retries == Retries::Sessions
 }
 
 /// Returns the number of sessions that a cluster keeps in this run.
@@ -205,7 +210,7 @@ impl<A: Application> Observed<A> {
         invocation: Invocation<'_>,
     ) -> Result<Effect<Output>, MachineError> {
         let has_copy = match effect {
-            Effect::Applied(output) => A::clone_output(&output).is_some(),
+            Effect::Applied(output) => A::IS_ON_DISK && A::OUTPUTS.copy(&output).is_some(),
             Effect::Repeated(name) => return Ok(Effect::Repeated(name)),
             Effect::KeysFull => return Ok(Effect::KeysFull),
             Effect::Lock => return Ok(Effect::Lock),
@@ -238,6 +243,8 @@ impl<A: Application> Application for Observed<A> {
     type Output = Output;
 
     const IS_ON_DISK: bool = A::IS_ON_DISK;
+    const OUTPUTS: OutputCodec<Output> =
+        if A::OUTPUTS.keeps_outputs() { OutputCodec::serde() } else { OutputCodec::none() };
 
     fn format() -> Format {
         A::format()
@@ -248,13 +255,13 @@ impl<A: Application> Application for Observed<A> {
     }
 
     fn declared(&self) -> Declared {
-        let Declared { uses_context, keeps_outputs, has_only_locks } = self.machine.declared();
-        let uses_envelopes = self.observer.uses_envelopes;
-        Declared {
-            uses_context: uses_context || uses_envelopes,
-            keeps_outputs: keeps_outputs && uses_envelopes,
-            has_only_locks,
+        let mut declared = self.machine.declared();
+        if self.observer.uses_envelopes {
+            declared.uses_context = true;
+        } else if declared.retries == Retries::Keys {
+            declared.retries = Retries::Unsupported;
         }
+        declared
     }
 
     fn runtime(&self) -> Option<&RuntimeState> {
@@ -316,14 +323,6 @@ impl<A: Application> Application for Observed<A> {
         self.observe(effect, number, invocation)
     }
 
-    fn clone_output(output: &Output) -> Option<Output> {
-        output.has_copy.then_some(*output)
-    }
-
-    fn recompute_outputs(&self, needed: u64, each: &mut dyn FnMut(u64, Output)) -> Result<(), MachineError> {
-        self.machine.recompute_outputs(needed, &mut |index, _| each(index, Output { index, ..Output::default() }))
-    }
-
     fn flush(&mut self) -> Result<(), MachineError> {
         self.machine.flush()?;
         if A::IS_ON_DISK {
@@ -382,10 +381,6 @@ impl<S: State> State for Numbered<S> {
 
     fn apply(&mut self, context: &Context<'_>, command: &[u8]) -> Result<S::Output, MachineError> {
         self.0.apply(context, &encoding::decode::<Command>(command)?.1)
-    }
-
-    fn clone_output(output: &S::Output) -> Option<S::Output> {
-        S::clone_output(output)
     }
 
     fn read(&self, query: &[u8]) -> Result<Option<S::Output>, MachineError> {

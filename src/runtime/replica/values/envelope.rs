@@ -1,4 +1,4 @@
-//! What the runtime adds to a command: the time, and the key or session under which its output is kept.
+//! What the runtime adds to a command: the time, and the key under which its output is kept.
 //!
 //! No envelope is written before [`Feature::Context`](crate::runtime::host::Feature::Context) has started, or for an
 //! application that needs none.
@@ -25,7 +25,7 @@ pub(crate) enum Request {
     Plain,
     /// Applies the command unless the key is known. Without room, an unknown key is refused.
     Keyed { key: Blob, retention_millis: u64, has_room: bool },
-    /// Applies the command, and keeps its output in place of the session's last one.
+    /// Applies the command, and keeps its output in place of the session's last one. Only Synod 0.1.1 has written it.
     Session { session: u64, retention_millis: u64 },
     /// Changes the locks. It has no command.
     Lock(Operation),

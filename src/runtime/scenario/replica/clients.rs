@@ -19,8 +19,8 @@ impl Cluster<Replicas> {
             0..4 => _ = timeout(self.run.deadline(), self.read(id, &replica, Query::Index)).await,
             4..6 => _ = timeout(self.run.deadline(), self.read_stale(id, &replica)).await,
             6..9 => _ = timeout(self.run.deadline(), self.read_own_write(id, &replica)).await,
-            9..15 => self.call_in_session(id, &replica).await,
-            15..19 => self.call_with_key(id, &replica).await,
+            9..19 if observed::has_sessions(&replica) => self.call_in_session(id, &replica).await,
+            9..19 if observed::has_keys(&replica) => self.call_with_key(id, &replica).await,
             19..23 => _ = tokio::join!(propose(), propose(), propose(), propose()),
             23 => self.ask_faulty_query(&replica).await,
             // Only the replica's own timeout ends this call.

@@ -2,7 +2,7 @@
 
 use super::{Handle, Replicas};
 use crate::runtime::env::{Tunable, lock};
-use crate::runtime::replica::{Error, Options, observed};
+use crate::runtime::replica::{Error, Options};
 use crate::runtime::scenario::cluster::Cluster;
 use std::time::Duration;
 use tokio::time::timeout;
@@ -21,9 +21,6 @@ impl Cluster<Replicas> {
     }
 
     pub(super) async fn call_with_key(&self, id: usize, replica: &Handle) {
-        if !observed::has_keys(replica) {
-            return self.call_in_session(id, replica).await;
-        }
         let number = self.choose_request();
         lock(&self.service.ledger).propose_with_key(number, RETENTION.get().as_millis() as u64);
         let command = (number, self.encode(self.run.next_number(), replica));

@@ -4,7 +4,6 @@ use super::Thread;
 use crate::runtime::env::invariant;
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::machine::application::{Application, Effect, Invocation};
-use crate::runtime::replica::machine::keys::Name;
 use crate::runtime::replica::machine::locks::standalone;
 use crate::runtime::replica::shared::call::{Action, Call, Reply};
 use crate::runtime::replica::values::encoding::Blob;
@@ -79,7 +78,7 @@ impl<A: Application> Thread<A> {
                 if let Effect::Applied(output) = &effect
                     && session > 0
                 {
-                    self.outputs.keep(session, self.applied, A::clone_output(output));
+                    self.outputs.keep(session, self.applied, A::OUTPUTS.copy(output));
                 }
                 let reply = self.reply_to(effect);
                 self.answers.add(call, reply);
@@ -103,17 +102,9 @@ impl<A: Application> Thread<A> {
     pub(super) fn answer_retry(&mut self, index: u64, call: Call<A::Output>) {
         invariant!(index <= self.applied, "command {index} must be applied before it is answered");
         let output = match call.action {
-            Action::ProposeOnce { session, .. } if !call.reply.is_closed() => self.session_output(session, index),
+            Action::ProposeOnce { session, .. } if !call.reply.is_closed() => self.outputs.get(session, index),
             _ => None,
         };
         self.answers.add(call, Ok((index, output)));
-    }
-
-    /// A stored output comes first, because the other may need a replay.
-    fn session_output(&mut self, session: u64, index: u64) -> Option<A::Output> {
-        match self.machine.kept_output(&Name::Session(session)) {
-            Some((kept, output)) if kept == index => Some(output),
-            _ => self.outputs.get(session, index, &self.machine),
-        }
     }
 }

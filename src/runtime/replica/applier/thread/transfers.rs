@@ -111,7 +111,7 @@ impl<A: Application> Thread<A> {
                 }
             }
             // Not reported yet: the engine would commit more meanwhile, which could only wait in memory.
-            match self.flush_machine() {
+            match self.saving(A::flush) {
                 Err(error) if is_harmless(&error) => break,
                 flushed => flushed?,
             }

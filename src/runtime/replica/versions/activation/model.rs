@@ -219,7 +219,7 @@ fn a_deployment_is_safe_with_two_commands_or_three_members() {
     }
 }
 
-/// The old effect is then stored nowhere, so the new program needs `apply_version`.
+/// The old effect is then stored nowhere, so the new program needs `Context::version`.
 #[test]
 fn after_a_crash_of_the_old_program_a_changed_apply_changes_acknowledged_effects() {
     assert_violated(Deployment { crashes: true, ..PAIR }, DURABILITY);
