@@ -182,7 +182,7 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
         }
         host_of_actor.get_or_init(|| host.clone());
         let fingerprints = Fingerprints::new(origin.identity);
-        let with_digests = |tcp: Tcp| CborTcp::new(tcp.with_fingerprints(fingerprints.clone()));
+        let with_digests = |tcp: Tcp| CborTcp(tcp.with_fingerprints(fingerprints.clone()));
         let node = builder.start_encoded_on(host.clone(), store, tcp, with_digests).await?;
 
         let version = follow_version(&node);
@@ -202,7 +202,7 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
                 () = monitor.run() => {}
             }
         });
-        let decoded = |host: &Members, update: &T::Update| readable::decoded(host, update).ok();
+        let decoded = |host: &Members, update: &T::Update| host.encoding().admit(update).ok();
         Ok(Replica { node, decoded, host, contacts, numbers: Arc::default(), version, _clones })
     }
 }

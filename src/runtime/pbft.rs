@@ -181,7 +181,7 @@ where
         );
         return Err(ConfigError::Invalid { file: None, line: None, key: None, reason }.into());
     }
-    host_of_actor.get_or_init(|| Start { members: members.clone(), discards_results: changed.is_some() });
+    host_of_actor.get_or_init(|| Start { discards_results: changed.is_some() });
     members.tolerate_byzantine(faulty);
     // No peer may make this process write postcard, in which some commands cannot be sent.
     members.set_first_client(0);

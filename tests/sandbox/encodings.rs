@@ -58,6 +58,57 @@ async fn dynamo_stores_any_readable_value_and_refuses_the_others() {
     }
 }
 
+/// Only a value shows that this type needs CBOR, so a cluster can be founded with postcard.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+struct Note {
+    #[serde(default = "rare", skip_serializing_if = "is_rare")]
+    text: String,
+    number: u8,
+}
+
+fn rare() -> String {
+    "rare".into()
+}
+
+fn is_rare(text: &str) -> bool {
+    text == rare()
+}
+
+fn needs_cbor() -> Note {
+    Note { text: rare(), number: 7 }
+}
+
+#[tokio::test(start_paused = true)]
+async fn nodes_on_postcard_refuse_a_value_that_needs_cbor_but_keep_that_of_a_converted_peer() {
+    let sandbox = Sandbox::new(3);
+    let open = async |encodings: [Encoding; 3]| {
+        let mut nodes = Vec::new();
+        for (id, encoding) in encodings.into_iter().enumerate() {
+            let dynamo = Dynamo::<usize, Note>::new(3, 0..3, (3, 1, 3)).unwrap();
+            let open = dynamo::Client::open(dynamo, config(&sandbox, id, Some(encoding)), sandbox.directory(id));
+            nodes.push(sandbox.run(id, open).await.unwrap());
+        }
+        nodes
+    };
+    let half_converted = [Encoding::Cbor, Encoding::Postcard, Encoding::Postcard];
+    let plain = Note { text: "plain".into(), number: 1 };
+    for (start, encodings) in [[Encoding::Postcard; 3], half_converted, half_converted].into_iter().enumerate() {
+        let nodes = open(encodings).await;
+        sleep(Duration::from_secs(10)).await;
+        nodes[1].put(start, plain.clone(), Context::default()).await.unwrap();
+        let refused = nodes[1].put(9, needs_cbor(), Context::default()).await;
+        assert!(matches!(refused, Err(CallError::Node(Error::Encoding(_)))), "{refused:?}");
+        if start == 1 {
+            nodes[0].put(9, needs_cbor(), Context::default()).await.unwrap();
+        }
+        assert_eq!(nodes[2].get(0).await.unwrap().0, std::slice::from_ref(&plain));
+        assert_eq!(nodes[2].get(9).await.unwrap().0, Vec::from_iter((start > 0).then(needs_cbor)));
+        for node in nodes {
+            node.shutdown().await.unwrap();
+        }
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_peer_that_the_application_adds_uses_cbor_too() {
     let sandbox = Sandbox::new(2);

@@ -4,7 +4,7 @@ use crate::chain::Chain;
 use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::time::Duration;
-use synod::runtime::host::{Announcement, Feature, Members};
+use synod::runtime::host::{Announcement, Members};
 use synod::runtime::replica::{Options, Replicated, Sandbox, Upgrade};
 use synod::runtime::store::Owner;
 use tokio::time::sleep;
@@ -55,10 +55,6 @@ impl Cluster {
         read_record(self.directory(id), id)
     }
 
-    fn has_started(&self, id: usize) -> bool {
-        self.record(id).has_started(Feature::Context)
-    }
-
     /// Replaces the features in the record of a stopped replica. An earlier release writes none.
     fn set_features(&self, id: usize, features: Option<Value>) {
         let file = self.directory(id).join(RECORD);
@@ -79,101 +75,20 @@ async fn stop(replicas: &[Replicated<Chain>]) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_founder_is_admitted_with_every_feature() {
-    let cluster = Cluster { sandbox: Sandbox::new(3), root: tempfile::tempdir().unwrap() };
-    let _two = cluster.open([0, 1]).await;
-    sleep(SETTLE).await;
-    assert!(!cluster.has_started(0) && !cluster.has_started(1));
-    let [third] = cluster.open([2]).await;
-    // The status has an encoding from the admission on.
-    third.status().wait_for(|status| status.encoding.is_some()).await.unwrap();
-    assert!([Feature::Progress, Feature::Context].iter().all(|feature| cluster.record(2).has_started(*feature)));
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_sandbox_does_not_wait_for_its_founders() {
-    let sandbox = Sandbox::new(3);
-    let _alone = Replicated::open(Chain::default(), sandbox.options(0)).await.unwrap();
-    let directory = sandbox.directory(0);
-    assert!(sandbox.run(0, async { read_record(directory, 0).has_started(Feature::Context) }).await);
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_feature_starts_with_the_last_upgrade_and_never_stops() {
+async fn a_stopped_cluster_without_features_has_them_all_before_its_last_member_returns() {
     let (cluster, replicas) = Cluster::found().await;
     stop(&replicas).await;
     for id in 0..3 {
         cluster.set_features(id, None);
     }
-    let two = cluster.open([0, 1]).await;
+    let two = cluster.open_with([0, 1], |options| options.upgrade(Upgrade::to(1).hold_until_confirmed())).await;
+    let first = two[0].propose_with_key("key", (2, "second".into())).await.unwrap();
+    assert_eq!(two[1].propose_with_key("key", (3, "again".into())).await.unwrap(), first);
     sleep(SETTLE).await;
-    assert!(!cluster.has_started(0) && !cluster.has_started(1));
-    assert_eq!(cluster.record(0).members_without(Feature::Context), [2]);
+    assert_eq!(cluster.record(0).started_features_missing_from(&Announcement::default()).len(), 7);
     let own = two[0].status().borrow().synod_versions[&0].clone();
     assert!(own.is_some());
     assert_eq!(two[0].status().borrow().synod_versions, [(0, own.clone()), (1, own), (2, None)].into());
-
-    let third = cluster.open([2]).await;
-    sleep(SETTLE).await;
-    assert!((0..3).all(|id| cluster.has_started(id)));
-
-    two[0].add_learner(3, cluster.sandbox.address(3)).await.unwrap();
-    stop(&third).await;
-    stop(&two).await;
-    let _alone = cluster.open([0]).await;
-    sleep(SETTLE).await;
-    let record = cluster.record(0);
-    assert!(record.has_started(Feature::Context) && record.peer_has(2, Feature::Context));
-    assert_eq!(record.members_without(Feature::Context), [3]);
-}
-
-#[tokio::test(start_paused = true)]
-async fn envelopes_wait_while_a_held_version_may_return_to_an_earlier_synod() {
-    let held = |options: Options| options.upgrade(Upgrade::to(1).hold_until_confirmed());
-    for had_envelopes in [false, true] {
-        let (cluster, replicas) = Cluster::found().await;
-        stop(&replicas).await;
-        for id in (0..3).filter(|_| !had_envelopes) {
-            cluster.set_features(id, None);
-        }
-        let replicas = cluster.open_with([0, 1, 2], held).await;
-        match replicas[0].propose_with_key("key", (2, "second".into())).await {
-            Ok(_) => assert!(had_envelopes),
-            Err(error) => assert!(!had_envelopes && error.to_string().contains("prevent a rollback"), "{error}"),
-        }
-        replicas[1].confirm_version(1).await.unwrap();
-        replicas[2].propose_with_key("key", (2, "second".into())).await.unwrap();
-    }
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_node_learns_of_a_start_from_one_peer() {
-    let (cluster, replicas) = Cluster::found().await;
-    sleep(SETTLE).await;
-    stop(&replicas).await;
-    cluster.set_features(1, None);
-    let _two = cluster.open([0, 1]).await;
-    sleep(SETTLE).await;
-    assert!(cluster.has_started(1) && !cluster.record(1).peer_has(2, Feature::Context));
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_node_that_has_missed_a_new_member_waits_for_it() {
-    let (cluster, replicas) = Cluster::found().await;
-    stop(&replicas[2..]).await;
-    replicas[0].add_learner(3, cluster.sandbox.address(3)).await.unwrap();
-    sleep(SETTLE).await;
-    stop(&replicas[..2]).await;
-    for id in 0..3 {
-        cluster.set_features(id, None);
-    }
-    let replicas = cluster.open([0, 1, 2]).await;
-    sleep(SETTLE).await;
-    assert!((0..3).all(|id| !cluster.has_started(id)));
-
-    replicas[0].remove(3).await.unwrap();
-    sleep(SETTLE).await;
-    assert!((0..3).all(|id| cluster.has_started(id)));
 }
 
 #[tokio::test(start_paused = true)]

@@ -143,6 +143,14 @@ pub async fn vacant() -> std::net::SocketAddr {
     listener.local_addr().expect("it has an address")
 }
 
+/// The control frame with which a dialing node begins.
+pub const FIRST_FRAME: &[u8] = b"\0\0\0\x0b\x80\0\x02\0\0\0\0\0\0\0\0";
+
+/// Returns whether this is the content of a frame with a message, and not a keep-alive or a control frame.
+pub fn is_message(frame: &[u8]) -> bool {
+    !frame.is_empty() && !frame.starts_with(&[0x80, 0])
+}
+
 /// A raw connection on which the test writes every byte.
 pub struct Hand(pub TcpStream);
 
@@ -155,7 +163,11 @@ impl Hand {
     /// connected) and the second, or 0 if there is none.
     pub async fn hello(&mut self, from: u8, to: u8, incarnation: u8) -> (u8, u8) {
         self.0.write_all(&hello(CLUSTER, from, to, incarnation)).await.expect("the node reads");
-        self.answer().await
+        let answer = self.answer().await;
+        if answer.0 == 0 {
+            self.0.write_all(FIRST_FRAME).await.expect("the node reads");
+        }
+        answer
     }
 
     /// Accepts a connection and answers the handshake as `node`.
@@ -173,10 +185,10 @@ impl Hand {
         self.0.write_all(&frame).await.expect("the node reads");
     }
 
-    /// Returns the next message, skipping keep-alives.
+    /// Returns the next message, skipping other frames.
     pub async fn message(&mut self) -> String {
         let mut frame = Vec::new();
-        while frame.is_empty() {
+        while !is_message(&frame) {
             let length = soon(self.0.read_u32()).await.expect("the node writes");
             frame = vec![0; length as usize];
             self.0.read_exact(&mut frame).await.expect("all of it");
@@ -208,9 +220,9 @@ pub fn hello(cluster: &str, from: u8, to: u8, incarnation: u8) -> Vec<u8> {
     [b"SYNOD\n\0\x02\0", &[body.len() as u8][..], &body].concat()
 }
 
-/// Encodes the reply of the accepting node.
+/// Encodes the reply of the accepting node. A redundant byte in the length signals support for control frames.
 pub fn welcome(cluster: &str, node: u8, incarnation: u8) -> Vec<u8> {
     let length = cluster.len() as u8;
-    let body = [&[0, length], cluster.as_bytes(), &[node, incarnation]].concat();
+    let body = [&[0, length | 0x80, 0], cluster.as_bytes(), &[node, incarnation]].concat();
     [b"SYNOD\n\0\x02\0", &[body.len() as u8][..], &body].concat()
 }

@@ -215,7 +215,7 @@ async fn a_peer_that_reads_nothing_costs_bounded_memory_and_gets_the_newest() {
     let mut before = None;
     loop {
         while let Some(frame) = frames.next_frame().expect("none is too long") {
-            if frame.is_empty() {
+            if !is_message(frame) {
                 continue;
             }
             let (number, message) = frame::decode::<String>(frame).expect("it can be read");

@@ -167,7 +167,7 @@ async fn each_kind_of_opening_gets_its_reply() {
         ("a longer name", [b"\x06dairy2", b"\0", b"\x01", b"\x03"], REFUSED_CLUSTER),
         ("a malformed origin", [b"\x0cdairy\0c0ffee", b"\0", b"\x01", b"\x03"], REFUSED_CLUSTER),
         ("another node", [NAME_AND_ORIGIN, b"\0", b"\x02", INCARNATION_3_OF_STORAGE_10], b"\x03\x01"),
-        ("another node, from a release without storage IDs", [NAME_AND_ORIGIN, b"\0", b"\x02", b"\x03"], REFUSED_NODE),
+        ("another node, from a node without a storage ID", [NAME_AND_ORIGIN, b"\0", b"\x02", b"\x03"], REFUSED_NODE),
         ("other storage", [NAME_AND_ORIGIN, b"\0", NODE_1_WITH_STORAGE_12, INCARNATION_3_OF_STORAGE_10], REFUSED_NODE),
         ("a query, which needs no origin", [NAME, b"\0", b"\x01", QUERY_OF_STORAGE_10], CONNECTED),
         ("a query of replaced storage", [NAME, b"\0", b"\x01", QUERY_OF_STORAGE_12], REFUSED_STORE),
@@ -192,19 +192,15 @@ async fn a_query_may_go_on_to_gossip() {
 }
 
 #[tokio::test]
-async fn a_node_sends_control_frames_only_after_a_padded_welcome() {
-    const QUERY: &[u8] = b"\0\0\0\x0b\x80\0\x02\0\0\0\0\0\0\0\0";
-    const KEEPALIVE: &[u8] = b"\0\0\0\0";
-    for (name, first_frame) in [(&b"\x85\0dairy"[..], QUERY), (NAME, KEEPALIVE)] {
-        let peer = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let tcp = port(quick()).await;
-        let all = addresses([tcp.address(), peer.local_addr().unwrap()]);
-        let _node = Node::start(tcp, 0, 3, all).await;
-        let (mut stream, _) = soon(peer.accept()).await.unwrap();
-        assert_eq!(receive(&mut stream).await, [NAME, b"\0\x01\x03"].concat());
-        send(&mut stream, &[b"\0", name, b"\x01\x01"]).await;
-        expect(&mut stream, first_frame).await;
-    }
+async fn a_dialing_node_begins_with_a_control_frame() {
+    let peer = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let tcp = port(quick()).await;
+    let all = addresses([tcp.address(), peer.local_addr().unwrap()]);
+    let _node = Node::start(tcp, 0, 3, all).await;
+    let (mut stream, _) = soon(peer.accept()).await.unwrap();
+    assert_eq!(receive(&mut stream).await, [NAME, b"\0\x01\x03"].concat());
+    send(&mut stream, &[b"\0\x85\0dairy\x01\x01"]).await;
+    expect(&mut stream, FIRST_FRAME).await;
 }
 
 #[tokio::test]

@@ -57,30 +57,6 @@ async fn fragments_beyond_the_message_limit_are_refused() {
     until(|| zero.refused(Refusal::Oversized) == 1).await;
 }
 
-/// `Hand` speaks the protocol of earlier releases, and fails on any frame other than a message or a keep-alive.
-#[tokio::test]
-async fn an_earlier_release_gets_no_control_frame_whichever_side_dials() {
-    for (id, peer) in [(0, 1), (1, 0)] {
-        let (listener, transport) = (TcpListener::bind("127.0.0.1:0").await.unwrap(), port(small_frames()).await);
-        let mut all = [transport.address(); 2];
-        all[peer] = listener.local_addr().unwrap();
-        let mut node = Node::start(transport, id, 1, addresses(all)).await;
-        node.send(peer, text(5_000));
-        (0..20).for_each(|_| node.send_now(peer, text(900)));
-        let mut hand = if id == 0 { Hand::accept(&listener, 1).await } else { Hand::dial(all[1]).await };
-        if id == 1 {
-            assert_eq!(hand.hello(0, 1, 1).await.0, 0);
-        }
-        hand.0.write_all(&[0; 4]).await.expect("the node reads");
-        for _ in 0..20 {
-            assert_eq!(hand.message().await, text(900));
-        }
-        node.send_now(peer, "last");
-        assert_eq!(hand.message().await, "last");
-        assert_eq!(node.with(peer as u64).dropped_unsendable, 1);
-    }
-}
-
 #[tokio::test]
 async fn a_timer_repeats_a_message_only_once_the_peer_has_handled_it() {
     let (mut zero, mut one, _) = pair(quick()).await;

@@ -81,8 +81,6 @@ pub struct Process<S, T: Ord + Clone, R> {
 
 /// A self-describing encoding for snapshots, which the runtime supplies.
 pub trait Codec<T>: Send + Sync + RefUnwindSafe {
-    /// Returns whether new snapshots use it.
-    fn is_in_use(&self) -> bool;
     /// Encodes a value, unless it could not be read back.
     fn encode(&self, value: &T) -> Result<Vec<u8>, String>;
     /// Decodes a value.
@@ -261,7 +259,7 @@ impl<A: Replicable> StateMachine for Machine<A> {
     }
 
     fn parts(&self) -> Box<dyn Iterator<Item = Bytes> + Send> {
-        let (process, codec) = (self.process.clone(), self.program.codec.clone().filter(|codec| codec.is_in_use()));
+        let (process, codec) = (self.process.clone(), self.program.codec.clone());
         let format = if codec.is_some() { CBOR_FORMAT } else { FORMAT };
         let encode = move || {
             let encoded = match codec {

@@ -195,6 +195,16 @@ impl Encoder {
         Ok(&self.bytes)
     }
 
+    /// Encodes a value in the form that [`decode`] reads. It is CBOR if postcard cannot hold it, as can happen to the
+    /// values of a peer that has been converted.
+    pub fn embedded<T: Serialize + DeserializeOwned>(&mut self, value: &T) -> Result<&[u8], Error> {
+        match self.encoding {
+            Encoding::Cbor => return self.encode(value),
+            Encoding::Postcard => self.postcard(&[EMBEDDED], value).or_else(|_| self.cbor(value))?,
+        }
+        Ok(&self.bytes)
+    }
+
     fn cbor<T: Serialize + DeserializeOwned>(&mut self, value: &T) -> Result<(), Error> {
         let (bytes, varying) = Writer::new(take(&mut self.bytes), None).write(value)?;
         let (copy, _) = de::read::<T>(Input::new(&bytes), StackLimit::for_writing())?;

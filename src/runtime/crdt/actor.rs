@@ -9,7 +9,7 @@ use crate::broadcast::durable_causal::{DurableCausal, Message};
 use crate::crdt::{self, Crdt, Dot, Indication, Mergeable, Refusal, Versioned};
 use crate::event::{Emit, Event};
 use crate::runtime::codec::Shape;
-use crate::runtime::host::{Feature, Members};
+use crate::runtime::host::Members;
 use crate::stack::Stack;
 use crate::time::vector::VectorClock;
 use serde::{Serialize, de::DeserializeOwned};
@@ -60,7 +60,7 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned>> Process<T> {
         host: Arc<OnceLock<Arc<Members>>>,
         contacts: Contacts,
     ) -> Self {
-        let stack = Stack::new(crdt::Replica::on_log(Prepared::new(initial)), log);
+        let stack = Stack::new(crdt::Replica::on_log(Prepared { value: initial }), log);
         Process { stack, update_shape: Shape::of::<T::Update>(), host, contacts }
     }
 
@@ -136,10 +136,6 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned>> Actor for Process<T> {
     }
 
     fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &Self::Timer, out: &mut Out<Self>) {
-        // The feature itself would never start, because a spare address announces nothing.
-        let host = self.host();
-        let all_read_them = host.known_peers().into_iter().all(|peer| host.peer_has(peer, Feature::CompactParts));
-        state.to_mut().layer.copy.value.has_compact_parts = all_read_them;
         Self::delegate(out, |commands| self.stack.on_timeout(id, state, timer, commands));
     }
 
@@ -152,13 +148,6 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned>> Actor for Process<T> {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Prepared<T> {
     value: T,
-    has_compact_parts: bool,
-}
-
-impl<T> Prepared<T> {
-    fn new(value: T) -> Self {
-        Prepared { value, has_compact_parts: false }
-    }
 }
 
 impl<T: Mergeable> Crdt for Prepared<T> {
@@ -187,10 +176,10 @@ impl<T: Mergeable> Mergeable for Prepared<T> {
     }
 
     fn parts(&self) -> Vec<T::Part> {
-        if self.has_compact_parts { self.value.compact_parts() } else { self.value.parts() }
+        self.value.compact_parts()
     }
 
     fn from_parts(parts: &[T::Part]) -> Self {
-        Prepared::new(T::from_parts(parts))
+        Prepared { value: T::from_parts(parts) }
     }
 }

@@ -4,9 +4,9 @@
 //! ever, with an equal version. And updates are delivered in order, so a peer that cannot read one gets no later one.
 
 use crate::crdt::{Dot, Mergeable, Refusal};
+use crate::runtime::Encoding;
 use crate::runtime::codec::{self, Shape};
 use crate::runtime::host::{InitialValue, Members};
-use crate::runtime::{Encoding, node};
 use serde::{Serialize, de::DeserializeOwned};
 
 /// The reason why an edit has had no effect.
@@ -24,7 +24,7 @@ pub(super) fn admit<T: Mergeable<Update: Serialize + DeserializeOwned>>(
     host: &Members,
     shape: &Shape,
 ) -> Result<T::Update, Rejection> {
-    let mut update = decoded(host, &original).map_err(|error| Rejection::Unreadable(error.to_string()))?;
+    let mut update = host.encoding().admit(&original).map_err(|error| Rejection::Unreadable(error.to_string()))?;
     // An update for another key or element has not observed the writes that it must replace.
     if update != original
         && let Some(edit) = T::edit_of(&update)
@@ -42,17 +42,6 @@ pub(super) fn admit<T: Mergeable<Update: Serialize + DeserializeOwned>>(
         }
     }
     Ok(update)
-}
-
-/// Returns a value as peers will decode it, or refuses it if this replica could not store it.
-pub(super) fn decoded<T: Serialize + DeserializeOwned>(host: &Members, value: &T) -> Result<T, node::Error> {
-    match host.encoding() {
-        // A replica that stores CBOR accepts values that it cannot send to a peer on postcard yet.
-        Encoding::Postcard if host.wants_cbor() => {
-            Encoding::Postcard.admit(value).or_else(|_| Encoding::Cbor.admit(value))
-        }
-        encoding => encoding.admit(value),
-    }
 }
 
 /// Describes what the update uses and a peer's type lacks.

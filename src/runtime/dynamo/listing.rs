@@ -8,7 +8,6 @@ use crate::bytes::Bytes;
 use crate::event::{Data, Emit, Event};
 use crate::replication::dynamo::{self, Dynamo, Indication, Message, Request, Storage, Versions};
 use crate::runtime::env::{self, Tunable};
-use crate::runtime::host::Feature;
 use crate::runtime::{Encoding, Handle, codec};
 use crate::size;
 use crate::stack::Either;
@@ -177,9 +176,8 @@ pub(super) async fn list<K: Data, V: Data, F: Future<Output = Result<Vec<Id>, Er
         let ring = members().await?;
         let mut keys = BTreeSet::new();
         let mut memberships = BTreeSet::new();
-        // A node that has left may still have keys. An earlier release could not decode the query.
+        // A node that has left may still have keys.
         let mut responsive = Vec::from_iter(host.known_peers().into_iter().chain([host.id()]));
-        responsive.retain(|id| host.peer_has(*id, Feature::Listing));
         // A hint or a key may move to a node that was already asked. It stays there, so the second round finds it.
         for _ in 0..2 {
             for id in responsive.clone() {

@@ -207,13 +207,13 @@ impl ChunkServer {
 
     async fn serve(self: Arc<Self>, mut stream: TcpStream) -> io::Result<()> {
         loop {
-            let (call, wants_progress) = flow::receive_call(&mut stream).await?;
+            let call = flow::receive(&mut stream).await?;
             match call {
                 Call::Push { data, bytes, checksum, chain } if bytes as usize <= PUSH_BYTES_MAX => {
                     let ((mut reader, mut writer), progress) = (stream.split(), Progress::default());
                     let is_stored = tokio::select! {
                         result = self.receive_push(&mut reader, data, (bytes, checksum), &chain, &progress) => result?,
-                        error = self.report_progress(&mut writer, &progress), if wants_progress => return Err(error),
+                        error = self.report_progress(&mut writer, &progress) => return Err(error),
                         error = progress.stall(self.settings.timeout) => return Err(error),
                     };
                     flow::send(&mut stream, &is_stored).await?;

@@ -51,12 +51,6 @@ pub(super) async fn receive<T: DeserializeOwned>(stream: &mut (impl AsyncRead + 
     postcard::from_bytes(&receive_frame(stream).await?).map_err(io::Error::other)
 }
 
-/// Returns a call, and whether the caller accepts interim responses. It says so in a byte that 28eb5bf0 ignores.
-pub(super) async fn receive_call(stream: &mut TcpStream) -> io::Result<(Call, bool)> {
-    let frame = receive_frame(stream).await?;
-    postcard::take_from_bytes(&frame).map(|(call, rest)| (call, !rest.is_empty())).map_err(io::Error::other)
-}
-
 /// Waits for the final response to a push, and returns `true` if all servers have the data.
 pub(super) async fn receive_outcome(stream: &mut (impl AsyncRead + Unpin), progress: &Progress) -> io::Result<bool> {
     loop {
@@ -154,6 +148,7 @@ impl Peers {
             }
         };
         stream.set_nodelay(true)?;
+        // Without the second field, Synod 0.1.1 would send no interim responses.
         send(&mut stream, &(call, true)).await.map(|()| stream)
     }
 

@@ -195,7 +195,7 @@ impl Cluster {
         let (owner, directory) = (self.owner(node)?, directory.join("node"));
         let others = self.chunk_servers.len() + self.clients.len();
         let layout = Layout::new().group_with_learners(self.masters.len(), self.shadows.len()).singles(others);
-        // Nodes of 28eb5bf0 accept only the default cluster name in a handshake, so the hosts compare the real one.
+        // The handshake of Synod 0.1.1 has the default cluster name, so the hosts compare the real one.
         let config = Config { found: self.found, ..Config::new(node, self.addresses().map(Address::control)) };
         let builder = Node::builder(Group::raft(role, &layout, node.into())).config(config).observe_state(observer);
         let builder = builder.cluster_label(owner.cluster.clone()).remedy(REMEDY);

@@ -1,7 +1,10 @@
 //! The cluster's encoding of the application's values, and the types of its keys and values.
 //!
-//! Stored data and messages name their encoding, so nodes need not switch at the same time. A node writes CBOR once no
-//! member is known to use postcard, which is all that earlier releases read.
+//! Stored data and messages name their encoding, and every node reads both, so nodes need not convert at the same time.
+//! A node on postcard refuses its own application's values that need CBOR, and writes those of its peers in CBOR.
+//!
+//! Only an operator converts a directory. Releases before d3515266 recorded no types, so postcard that a changed type
+//! misreads cannot be detected. A conversion would store the wrong values permanently, where postcard keeps their bytes.
 
 use super::Members;
 use super::record::{Record, Stage};
@@ -15,17 +18,13 @@ use std::collections::BTreeMap;
 const TYPES: &str = "types";
 
 impl Members {
-    /// Returns the encoding in which this node writes values for its peers.
+    /// Returns the encoding in which this node writes values.
     pub(in crate::runtime) fn encoding(&self) -> Encoding {
-        let record = self.record();
-        let is_member = |peer: &usize| {
-            record.leaving.contains_key(peer) || record.addresses().get(*peer).is_none_or(|address| !address.is_empty())
-        };
-        if record.postcard_peers.iter().any(is_member) { Postcard } else { record.encoding }
+        self.record().encoding
     }
 
     pub(in crate::runtime) fn wants_cbor(&self) -> bool {
-        self.record().encoding == Cbor
+        self.encoding() == Cbor
     }
 
     /// Takes the configured encoding, on a node that supports both.
@@ -34,12 +33,7 @@ impl Members {
         let mut record = self.record();
         match (record.encoding, configured) {
             _ if record.stage == Stage::Creating => record.encoding = configured.unwrap_or(Cbor),
-            (Postcard, Some(Cbor)) => {
-                // A static list has spare addresses. Any member of a replicated one can receive a command.
-                let members = record.changes.members(record.founders).filter(|id| !self.is_static && *id != self.id());
-                record.postcard_peers = members.chain(record.stores.keys().copied()).collect();
-                record.encoding = Cbor;
-            }
+            (Postcard, Some(Cbor)) => record.encoding = Cbor,
             (Cbor, Some(Postcard)) if record.stage == Stage::Waiting => record.encoding = Postcard,
             (Cbor, Some(Postcard)) => {
                 return Err(format!("{} uses CBOR, and cannot return to postcard", self.directory.display()));
@@ -47,6 +41,10 @@ impl Members {
             _ => {}
         }
         Ok(())
+    }
+
+    pub(in crate::runtime) fn set_encoded_values(&self) {
+        self.live().has_encoded_values = true;
     }
 
     pub(in crate::runtime) fn set_first_client(&self, id: usize) {
@@ -57,22 +55,14 @@ impl Members {
         self.live().first_client.is_some_and(|first| peer >= first)
     }
 
-    /// Notes the encoding of a peer that has connected. A new node adopts postcard, unless it is configured otherwise.
-    pub(super) fn note_encoding_of(&self, peer: usize) {
-        if self.is_client(peer) {
+    /// Lets a new node adopt postcard from a peer, unless it is configured otherwise.
+    pub(super) fn adopt_encoding(&self, peer: usize, theirs: Encoding) {
+        if theirs != Postcard || self.is_client(peer) || self.live().is_encoding_configured {
             return;
         }
-        let (theirs, is_configured) = {
-            let live = self.live();
-            let theirs = u16::try_from(peer).ok().and_then(|peer| live.encodings.get(&peer));
-            (*theirs.unwrap_or(&Postcard), live.is_encoding_configured)
-        };
         let mut record = self.record();
-        let is_new = record.stage == Stage::Waiting || record.seen.is_empty() && !record.is_founder(self.id());
-        match theirs {
-            Cbor => _ = record.postcard_peers.remove(&peer),
-            Postcard if record.encoding == Postcard || is_new && !is_configured => record.encoding = Postcard,
-            Postcard => _ = record.postcard_peers.insert(peer),
+        if record.stage == Stage::Waiting || record.seen.is_empty() && !record.is_founder(self.id()) {
+            record.encoding = Postcard;
         }
     }
 

@@ -1,17 +1,15 @@
 //! Feature negotiation: the one place where the protocol between hosts grows.
 //!
 //! In its introduction, each host announces its version of Synod and the names of its features. A feature *starts* once
-//! all members have announced it, or a peer reports that it has started, and it never stops. Anything that an earlier
-//! release cannot decode must wait for a feature: for its start if it enters the log, and otherwise for the receiver's
-//! announcement.
+//! all members have announced it, or a peer reports that it has started, and it never stops. Anything that the previous
+//! release cannot decode must wait for the start of a feature. A host that announces no version is refused.
 //!
 //! A founder is admitted only after it has met all others, so a new cluster takes its first step with every feature.
 //!
 //! # Rollbacks
 //!
 //! The start of a feature changes no data, so a member may still return to a release that lacks it, and is not
-//! rejected. Its peers warn that it cannot follow once the application uses the feature. A program that promises
-//! such a return [defers](Members::defer) the start.
+//! rejected. Its peers warn that it cannot follow once the application uses the feature.
 
 use super::Members;
 use serde::{Deserialize, Serialize};
@@ -19,57 +17,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
-/// An extension of the protocol that earlier releases lack.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Feature {
-    /// A learner reports how far its machine has applied the log.
-    Progress,
-    /// A command carries a time, an idempotency key or a lock operation.
-    Context,
-    /// An operator confirms a version of the application that is held back.
-    Confirmation,
-    /// A replica that joins is assigned the ID of a removed one.
-    Reuse,
-    /// A request to PBFT limits the size of its reply.
-    ReplyLimit,
-    /// A node of Dynamo lists its keys for a peer.
-    Listing,
-    /// The snapshot of a CRDT has compact parts, such as the packed runs of a text.
-    CompactParts,
-}
+/// The features of the oldest release that may be a peer. They have always started. The announcement must say so,
+/// because that release waits for them. A name must never change, or be used again.
+const BASELINE: [&str; 7] = ["progress", "context", "confirmation", "reuse", "reply limit", "listing", "compact parts"];
 
-impl Feature {
-    /// The features of this release. A new variant must be added here, or it never starts.
-    const ALL: &[Feature] = &[
-        Feature::Progress,
-        Feature::Context,
-        Feature::Confirmation,
-        Feature::Reuse,
-        Feature::ReplyLimit,
-        Feature::Listing,
-        Feature::CompactParts,
-    ];
-
-    /// Returns the name in announcements and in the member record. It must never change, or be used again.
-    pub fn name(self) -> &'static str {
-        match self {
-            Feature::Progress => "progress",
-            Feature::Context => "context",
-            Feature::Confirmation => "confirmation",
-            Feature::Reuse => "reuse",
-            Feature::ReplyLimit => "reply limit",
-            Feature::Listing => "listing",
-            Feature::CompactParts => "compact parts",
-        }
-    }
-}
-
-/// What a node says about its release. The default stands for a release that announces nothing.
+/// What a node says about its release.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Announcement {
-    /// The version of Synod.
+    /// The version of Synod. Releases before 0.1.1 announce none.
     version: Option<String>,
     /// The names of its features, which this release need not know.
     features: BTreeSet<String>,
@@ -82,28 +38,22 @@ pub struct Announcement {
 impl Announcement {
     /// Returns the announcement of a node of this release that is not a member yet.
     pub fn of_this_release() -> Self {
-        let features = Feature::ALL.iter().map(|feature| feature.name().to_string()).collect();
-        Announcement { version: Some(VERSION.into()), features, ..Announcement::default() }
+        let baseline = BTreeSet::from(BASELINE.map(String::from));
+        Announcement { version: Some(VERSION.into()), features: baseline.clone(), started: baseline, membership: 0 }
     }
 
-    /// Names the release in a message.
-    fn release(&self) -> String {
-        match &self.version {
-            Some(version) => format!("Synod {version}"),
-            None => "an earlier release of Synod".into(),
-        }
+    /// Returns whether this release can run beside the one that has made the announcement.
+    pub(super) fn is_supported(&self) -> bool {
+        self.version.is_some()
     }
 }
 
-/// The part of the member record that concerns features. Earlier releases keep it as a field of the program.
+/// The part of the member record that concerns features.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Features {
     /// It includes what a later release has started on this node.
     pub started: BTreeSet<String>,
-    /// The features that this node starts only after a peer has.
-    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
-    deferred: BTreeSet<String>,
     /// The last announcement of each peer.
     announced: BTreeMap<usize, Announcement>,
 }
@@ -114,16 +64,17 @@ impl Features {
         self.started.extend(Announcement::of_this_release().features);
     }
 
-    /// Starts the features that a peer has started, and those that all `others` have announced. They are the other
-    /// members in version `membership`.
-    fn advance(&mut self, others: &[usize], membership: u64) {
+    /// Starts those of this node's `own` features that a peer has started, or that all `others` have announced. They
+    /// are the other members in version `membership`.
+    fn advance(&mut self, own: Announcement, others: &[usize], membership: u64) {
+        self.started.extend(own.started);
         // A newer membership may have a member that this node has never heard of.
         let is_current = self.announced.values().all(|theirs| theirs.membership <= membership);
-        for feature in Feature::ALL {
-            let is_reported = self.announced.values().any(|theirs| theirs.started.contains(feature.name()));
-            let is_announced = is_current && others.iter().all(|id| self.peer_has(*id, *feature));
-            if is_reported || is_announced && !self.deferred.contains(feature.name()) {
-                self.started.insert(feature.name().into());
+        for feature in own.features {
+            let is_reported = self.announced.values().any(|theirs| theirs.started.contains(&feature));
+            let has_it = |id| self.announced.get(id).is_some_and(|theirs| theirs.features.contains(&feature));
+            if is_reported || is_current && others.iter().all(has_it) {
+                self.started.insert(feature);
             }
         }
     }
@@ -132,49 +83,16 @@ impl Features {
     pub fn forget(&mut self, id: usize) {
         self.announced.remove(&id);
     }
-
-    fn peer_has(&self, id: usize, feature: Feature) -> bool {
-        self.announced.get(&id).is_some_and(|theirs| theirs.features.contains(feature.name()))
-    }
 }
 
 impl Members {
-    /// Returns whether the feature has started. Once that is true it stays so, also across restarts. The call takes one
-    /// lock that is never held for long, and allocates nothing.
-    pub fn has_started(&self, feature: Feature) -> bool {
-        self.live().started.contains(feature.name())
-    }
-
-    /// Sets whether this node leaves the start of a feature to its peers, since it may return to a release without it.
-    pub fn defer(&self, feature: Feature, is_deferred: bool) {
-        let name = feature.name();
-        let has_changed = match &mut self.record().features.deferred {
-            deferred if is_deferred => deferred.insert(name.into()),
-            deferred => deferred.remove(name),
-        };
-        if has_changed {
-            self.notify();
-        }
-    }
-
-    /// Returns whether the last announcement of node `id` has the feature. This node has them all.
-    pub fn peer_has(&self, id: usize, feature: Feature) -> bool {
-        id == self.id() || self.record().features.peer_has(id, feature)
-    }
-
-    /// Returns the members that have not announced the feature. Before its start, these are the ones that it waits for.
-    pub fn members_without(&self, feature: Feature) -> Vec<usize> {
-        let (others, _) = self.other_members();
-        others.into_iter().filter(|id| !self.peer_has(*id, feature)).collect()
-    }
-
     /// Returns the names of the features that have started, and that the announcement lacks.
     pub fn started_features_missing_from(&self, theirs: &Announcement) -> Vec<String> {
         self.record().features.started.difference(&theirs.features).cloned().collect()
     }
 
     /// Returns the version of Synod that each member has announced last, including this node. It is `None` for a member
-    /// that this node has not met, or whose release announces none.
+    /// that has announced none to this node yet.
     pub fn synod_versions(&self) -> BTreeMap<usize, Option<String>> {
         let (others, _) = self.other_members();
         let record = self.record();
@@ -186,8 +104,9 @@ impl Members {
     /// Returns this node's announcement.
     pub(super) fn announcement(&self) -> Announcement {
         let (_, membership) = self.other_members();
-        let started = self.live().started.clone();
-        Announcement { started, membership, ..Announcement::of_this_release() }
+        let mut announcement = Announcement { membership, ..Announcement::of_this_release() };
+        announcement.started.extend(self.live().started.iter().cloned());
+        announcement
     }
 
     /// Records the announcement of a peer. It takes effect with the next save.
@@ -201,9 +120,8 @@ impl Members {
         if !missing.is_empty() {
             tracing::warn!(
                 node = self.id(),
-                "node {peer} runs {}, which lacks features that have started in this cluster ({}); it cannot follow \
-                 once the application uses them, so upgrade Synod on node {peer} before that",
-                theirs.release(),
+                "node {peer} runs a release of Synod that lacks features that have started in this cluster ({}); it \
+                 cannot follow once the application uses them, so upgrade Synod on node {peer} before that",
                 missing.join(", ")
             );
         }
@@ -228,7 +146,7 @@ impl Members {
         let addresses = self.peer_addresses();
         let is_peer = |id: usize| addresses.get(id).is_some_and(|address| !address.is_empty());
         let features = &mut self.record().features;
-        features.advance(&others, membership);
+        features.advance(Announcement::of_this_release(), &others, membership);
         features.announced.retain(|id, _| is_peer(*id));
     }
 
@@ -243,5 +161,40 @@ impl Members {
         }
         ids.remove(&self.id());
         (Vec::from_iter(ids), record.version)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NEXT: &str = "next";
+
+    fn next_release(has_started: bool, membership: u64) -> Announcement {
+        let mut announcement = Announcement { membership, ..Announcement::of_this_release() };
+        announcement.features.insert(NEXT.into());
+        announcement.started.extend(has_started.then(|| NEXT.into()));
+        announcement
+    }
+
+    /// Returns whether the feature starts on node 0 of three, which knows version 1 of the membership.
+    fn starts_after<const N: usize>(announced: [(usize, Announcement); N]) -> bool {
+        let mut features = Features { announced: announced.into(), ..Features::default() };
+        features.advance(next_release(false, 1), &[1, 2], 1);
+        assert!(BASELINE.iter().all(|name| features.started.contains(*name)));
+        features.started.contains(NEXT)
+    }
+
+    #[test]
+    fn a_feature_starts_once_all_current_members_have_announced_it() {
+        assert!(starts_after([(1, next_release(false, 1)), (2, next_release(false, 0))]));
+        assert!(!starts_after([(1, next_release(false, 1))]));
+        assert!(!starts_after([(1, next_release(false, 1)), (2, Announcement::of_this_release())]));
+        assert!(!starts_after([(1, next_release(false, 1)), (2, next_release(false, 2))]));
+    }
+
+    #[test]
+    fn a_feature_starts_once_a_peer_reports_its_start() {
+        assert!(starts_after([(1, next_release(true, 2))]));
     }
 }

@@ -6,6 +6,7 @@ use super::features::Announcement;
 use super::founding::Standing;
 use super::record::Stage;
 use crate::runtime::Encoding;
+use crate::runtime::transport::counters::Refusal;
 use crate::runtime::transport::tcp::{Introductions, JoinHandler, StoreNumber};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -136,10 +137,24 @@ impl Members {
         }
     }
 
+    fn is_peer(&self, id: usize) -> bool {
+        self.peer_addresses().get(id).is_some_and(|address| !address.is_empty())
+    }
+
+    /// Keeps the reason for the errors of calls, and logs it unless that was done before.
+    fn note_rejection(&self, peer: usize, reason: &str) {
+        let before = self.live().rejected.insert(peer, reason.into());
+        if before.as_deref() != Some(reason) {
+            tracing::error!(node = self.id(), "rejecting node {peer}: {reason}");
+        }
+    }
+
     fn objection(&self, peer: usize, theirs: &Introduction) -> Option<String> {
         let (fields, record, algorithm) = (self.announced_fields(), self.record(), &self.owner.algorithm);
         let labels = theirs.application.get(LABEL).zip(record.application.get(LABEL));
-        if let Some((there, here)) = labels.filter(|(there, here)| there != here) {
+        if !theirs.synod.is_supported() {
+            Some(Refusal::OLD_RELEASE.into())
+        } else if let Some((there, here)) = labels.filter(|(there, here)| there != here) {
             Some(format!("it belongs to the cluster {there}, and this node to {here}"))
         } else if record.founders > 0 && theirs.credentials.founders > 0 && theirs.algorithm != *algorithm {
             // Without a founding, nodes have never had to agree on that name.
@@ -177,7 +192,7 @@ impl Introductions for Members {
     fn accepts(&self, peer: Id, introduction: &[u8]) -> bool {
         let (peer, Ok(theirs)) = (usize::from(peer), serde_json::from_slice(introduction)) else { return false };
         // Any node may dial, with any ID, so only the introductions of peers are kept.
-        let is_peer = self.peer_addresses().get(peer).is_some_and(|address| !address.is_empty());
+        let is_peer = self.is_peer(peer);
         let objection = self.objection(peer, &theirs).or_else(|| self.compare_settings(&theirs.application));
         self.hear_of_successor(&theirs);
         self.note_standing(peer, theirs.founding.as_ref());
@@ -186,23 +201,19 @@ impl Introductions for Members {
                 self.hear_standing(peer, standing);
             }
             self.accept_replacement(peer, &theirs);
-            self.live().encodings.extend(u16::try_from(peer).map(|peer| (peer, theirs.encoding)));
             // The transport is about to reject a node with other storage, which must not speak for the member.
             let is_same_storage = self.record().stores.get(&peer).is_none_or(|it| *it == theirs.credentials.store);
             if is_peer && is_same_storage {
                 self.hear_announcement(peer, &theirs.synod);
                 self.note_types_of(peer, &theirs.application);
+                self.adopt_encoding(peer, theirs.encoding);
             }
         }
-        let mut live = self.live();
         match &objection {
             _ if !is_peer => {}
-            Some(reason) if live.rejected.get(&peer) == Some(reason) => {}
-            Some(reason) => {
-                tracing::error!(node = self.id(), "rejecting node {peer}: {reason}");
-                live.rejected.insert(peer, reason.clone());
-            }
+            Some(reason) => self.note_rejection(peer, reason),
             None => {
+                let mut live = self.live();
                 live.rejected.remove(&peer);
                 live.introductions.insert(peer, theirs);
             }
@@ -210,8 +221,17 @@ impl Introductions for Members {
         objection.is_none()
     }
 
-    fn on_missing_introduction(&self, peer: Id) {
-        self.hear_announcement(peer.into(), &Announcement::default());
+    fn accepts_without_introduction(&self, peer: Id) -> bool {
+        let peer = usize::from(peer);
+        // Only a plain node or a client can run without a host.
+        let is_plain = self.is_static && !self.live().has_encoded_values;
+        if is_plain || self.is_client(peer) {
+            return true;
+        }
+        if self.is_peer(peer) {
+            self.note_rejection(peer, Refusal::OLD_RELEASE);
+        }
+        false
     }
 
     fn reached(&self, peer: Id) {
@@ -264,16 +284,8 @@ impl Introductions for Members {
         self.live().founding.news.subscribe()
     }
 
-    fn on_connection(&self, peer: Id) {
-        self.note_encoding_of(peer.into());
-    }
-
-    fn encoding_for(&self, peer: Id) -> Encoding {
-        if self.is_client(peer.into()) {
-            return self.encoding();
-        }
-        let record = self.record();
-        if record.postcard_peers.contains(&peer.into()) { Encoding::Postcard } else { record.encoding }
+    fn encoding(&self) -> Encoding {
+        Members::encoding(self)
     }
 
     fn is_waiting(&self) -> bool {

@@ -10,7 +10,6 @@ use super::record::{Record, Stage};
 use super::{Changes, Setting, lock};
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
-use crate::runtime::Encoding;
 use crate::runtime::env::{fs, invariant};
 use crate::runtime::store::{Moment, Owner};
 use crate::runtime::transport::address::no_address;
@@ -72,7 +71,7 @@ pub(super) struct Live {
     pub rejected: BTreeMap<usize, String>,
     /// The peers that have connected.
     pub connected: BTreeSet<usize>,
-    /// The ID from which the peers are clients, which store nothing and follow the servers' encoding.
+    /// The ID from which the peers are clients, which store nothing and need no host.
     pub first_client: Option<usize>,
     /// Fields of the program that peers see in place of the recorded ones.
     pub announced: Map<String, Value>,
@@ -96,8 +95,8 @@ pub(super) struct Live {
     /// Whether no earlier incarnation has been admitted.
     pub is_first_run: bool,
     pub is_encoding_configured: bool,
-    /// The encoding of each accepted node. The application may have added it as a peer without the host.
-    pub encodings: BTreeMap<u16, Encoding>,
+    /// Whether its messages have the application's values, which only another host or a client can read.
+    pub has_encoded_values: bool,
     pub join_handler: Option<Arc<dyn JoinHandler>>,
 }
 
@@ -108,10 +107,8 @@ pub(in crate::runtime) struct View {
     pub version: u64,
     pub changes: Changes,
     pub leaving: BTreeMap<usize, String>,
-    #[serde(default)]
     pub gone: ProcessSet,
-    /// Empty unless the sender's log has reached this version. Earlier releases send `None`.
-    #[serde(default)]
+    /// Empty unless the sender's log has reached this version. A view that is made from a roster has `None`.
     pub voters: Option<ProcessSet>,
 }
 
@@ -120,7 +117,7 @@ pub(in crate::runtime) trait Extension: Debug + Send + Sync + RefUnwindSafe {
     /// Returns why this node must not talk to a peer with these fields.
     fn objection(&self, own: &Map<String, Value>, peer: &Map<String, Value>, are_founders: bool) -> Option<String>;
     fn encode_view(&self, own: &Map<String, Value>, view: &View) -> Option<Vec<u8>>;
-    fn decode_view(&self, own: &Map<String, Value>, bytes: &[u8]) -> Option<View>;
+    fn decode_view(&self, bytes: &[u8]) -> Option<View>;
 }
 
 impl Members {
@@ -487,7 +484,6 @@ impl PeerRegistry for Members {
     /// The transport calls this only after both sides have recorded each other's storage.
     fn see(&self, peer: Id, now: Moment) {
         let is_first = self.live().connected.insert(peer.into());
-        self.note_encoding_of(peer.into());
         let before = self.record().seen.insert(peer.into(), now);
         if is_first || before.is_none_or(|before| before.incarnation != now.incarnation) {
             self.adopt_cluster_of(peer.into());
@@ -518,7 +514,7 @@ impl PeerRegistry for Members {
 
     fn merge_membership(&self, from: Id, view: &[u8]) {
         let view = match self.extension {
-            Some(extension) => extension.decode_view(&self.record().application, view),
+            Some(extension) => extension.decode_view(view),
             None => serde_json::from_slice(view).ok(),
         };
         if let Some(view) = view {

@@ -109,7 +109,7 @@ mod tests;
 pub use {
     changes::Changes,
     comparison::Comparison,
-    features::{Announcement, Feature},
+    features::Announcement,
     members::Members,
     reconciler::{Reconciler, next_configuration},
     site::{FILE, knowing_peer},

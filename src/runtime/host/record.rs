@@ -95,9 +95,6 @@ pub(super) struct Record {
     /// The encoding that this node wants for the application's values.
     #[serde(default = "Encoding::released")]
     pub encoding: Encoding,
-    /// If that is CBOR, the peers that still use postcard.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub postcard_peers: BTreeSet<usize>,
     /// The types of each peer's keys and values, where they differ from this node's.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub other_types: BTreeMap<usize, Format>,
@@ -151,7 +148,6 @@ impl Record {
             generations: BTreeMap::new(),
             seen: BTreeMap::new(),
             encoding: Encoding::Postcard,
-            postcard_peers: BTreeSet::new(),
             other_types: BTreeMap::new(),
             features: Features::default(),
             application: Map::new(),

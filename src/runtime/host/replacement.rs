@@ -120,8 +120,7 @@ impl Members {
         let mut record = Record::new(Stage::Admitted, own.founders, &own.configured, own.changes);
         (record.generation, record.cluster) = (generation, own.cluster);
         (record.stores, record.generations) = (own.stores, own.generations);
-        (record.encoding, record.postcard_peers) = (own.encoding, own.postcard_peers);
-        record.postcard_peers.remove(&lost);
+        record.encoding = own.encoding;
         // A peer without a host takes the storage ID for a part of the incarnation, which must not decrease.
         if let Some(former) = record.stores.remove(&lost) {
             record.store = former.saturating_add(1 + record.store.get() % 4096);

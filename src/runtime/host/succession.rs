@@ -64,7 +64,6 @@ impl Members {
         // The new storage is then recorded like any first one: durably, before its handshake ends.
         record.stores.remove(&id);
         record.seen.remove(&id);
-        record.postcard_peers.remove(&id);
         record.features.forget(id);
         drop(record);
         let mut live = self.live();

@@ -5,9 +5,7 @@ use crate::consensus::pbft::message::{Content, Message, Operation, Request, Sign
 use crate::consensus::pbft::{DurablePbft, Keys, Machine, Pbft, Timer};
 use crate::consensus::replicated_log::{self as log, Indication, Refusal};
 use crate::event::{Emit, Event};
-use crate::quorum::Quorums;
 use crate::runtime::env::stack;
-use crate::runtime::host::{Feature, Members};
 use crate::runtime::{Encoding, codec};
 use crate::signature::{Digest, Digests, Signatures};
 use crate::size;
@@ -57,16 +55,12 @@ impl<K: Signatures<Digest>> Signatures<Digest> for NamedDigests<K> {
 /// the application's commands as its peers will decode them.
 pub(super) struct Validated<M, K> {
     pub process: DurablePbft<M, K>,
-    /// The same process with a limit on its replies, for the time when all replicas can decode that.
-    limiting: DurablePbft<M, K>,
-    replicas: usize,
     max_command_bytes: u64,
     pub host: Arc<OnceLock<Start>>,
 }
 
 /// What is known once the directory is open.
 pub(super) struct Start {
-    pub members: Arc<Members>,
     /// Whether the operator has accepted other results than the replica has saved.
     pub discards_results: bool,
 }
@@ -75,9 +69,7 @@ impl<M: Clone, K: Clone> Validated<M, K> {
     pub fn new(process: Pbft<M, K>) -> Self {
         let (view_timeout, max_reply_bytes) = process.local_settings();
         Validated {
-            replicas: process.quorums().processes(),
-            limiting: process.clone().max_reply_bytes(max_reply_bytes.unwrap_or(MAX_REPLY_BYTES)).durable(),
-            process: process.durable(),
+            process: process.max_reply_bytes(max_reply_bytes.unwrap_or(MAX_REPLY_BYTES)).durable(),
             max_command_bytes: COMMAND_BYTES_PER_SECOND.saturating_mul(view_timeout.as_secs().max(1)),
             host: Arc::default(),
         }
@@ -85,12 +77,6 @@ impl<M: Clone, K: Clone> Validated<M, K> {
 }
 
 impl<M: Machine<Command: DeserializeOwned>, K> Validated<M, K> {
-    fn current(&self) -> &DurablePbft<M, K> {
-        let replicas = self.replicas;
-        let is_decoded = |start: &Start| (0..replicas).all(|id| start.members.peer_has(id, Feature::ReplyLimit));
-        if self.host.get().is_some_and(is_decoded) { &self.limiting } else { &self.process }
-    }
-
     /// Replaces each command with its decoded form, or returns why the request is refused.
     fn admit(&self, commands: &mut [M::Command]) -> Result<(), Refusal> {
         if commands.iter().any(|command| size::of(command) > self.max_command_bytes) {
@@ -136,7 +122,7 @@ impl<M: Machine<Command: DeserializeOwned>, K: Keys> Actor for Validated<M, K> {
             }
             _ => {}
         }
-        delegate(out, |effects| self.current().on_msg(id, state, from, event, effects));
+        delegate(out, |effects| self.process.on_msg(id, state, from, event, effects));
     }
 
     fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &Timer, out: &mut Out<Self>) {

@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::sync::{Semaphore, mpsc, watch};
 
@@ -42,7 +42,6 @@ struct Shared<K: Ord, V> {
     node: Node<K, V>,
     clock: ClockSource,
     numbers: AtomicU64,
-    uses_cbor: Arc<AtomicBool>,
     window: Semaphore,
     aborts: mpsc::UnboundedSender<u64>,
     _task: Task,
@@ -71,9 +70,7 @@ impl<K: Storable, V: Storable> Client<K, V> {
         }
         let actor = spanner::Client::<K, V, <Log<K, V> as Module>::Wire>::new(config);
         let (builder, tcp) = options.builder(actor, servers).await?;
-        let transport = CborTcp::new(tcp);
-        let uses_cbor = transport.has_received_cbor.clone();
-        let node = builder.transport(transport).start().await?;
+        let node = builder.transport(CborTcp(tcp)).start().await?;
         let (aborts, aborted) = mpsc::unbounded_channel();
         let task = Task(tokio::spawn(attend(node.clone(), clock.clone(), aborted)));
         // Numbers must not repeat after a restart, and no client begins a transaction every nanosecond.
@@ -82,7 +79,6 @@ impl<K: Storable, V: Storable> Client<K, V> {
             node,
             clock,
             numbers: AtomicU64::new(first),
-            uses_cbor,
             window: Semaphore::new(COMMIT_WINDOW),
             aborts,
             _task: task,
@@ -154,30 +150,7 @@ impl<K: Storable, V: Storable> Client<K, V> {
 
     /// Returns a key as the servers will decode it. The transport reports one that it cannot send.
     fn stored_key(&self, key: &K) -> K {
-        let in_postcard = if self.uses_cbor() { None } else { Encoding::Postcard.decoded(key).ok() };
-        in_postcard.or_else(|| Encoding::Cbor.decoded(key).ok()).unwrap_or_else(|| key.clone())
-    }
-
-    /// Returns a key and a value as the servers will decode them, or refuses what they could not store.
-    pub(super) async fn admit(&self, key: K, value: Option<V>) -> Result<(K, Option<V>), Error> {
-        let admit = |encoding: Encoding| Ok::<_, Error>((encoding.admit(&key)?, encoding.admit(&value)?));
-        if !self.uses_cbor() {
-            let refusal = match admit(Encoding::Postcard) {
-                Ok(decoded) => return Ok(decoded),
-                Err(refusal) => refusal,
-            };
-            // Any response shows the encoding, and a server stores nothing of this request.
-            let (key, _) = admit(Encoding::Cbor)?;
-            self.read_stored([key].into(), None).await?;
-            if !self.uses_cbor() {
-                return Err(refusal);
-            }
-        }
-        admit(Encoding::Cbor)
-    }
-
-    fn uses_cbor(&self) -> bool {
-        self.shared.uses_cbor.load(Ordering::Relaxed)
+        Encoding::Cbor.decoded(key).unwrap_or_else(|_| key.clone())
     }
 
     /// Runs a commit that writes this many bytes, once the window has room.

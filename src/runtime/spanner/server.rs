@@ -3,6 +3,7 @@
 use super::{Error, Options, Storable, Task};
 use crate::consensus::replicated_log::Piece;
 use crate::replication::group::{self, Codec, CodecOf, Group};
+use crate::runtime::codec::Encoder;
 use crate::runtime::host::{Exporter, Members, Remedy, Setting, Site, blocking, micros};
 use crate::runtime::node::{self, Config as NodeConfig, Peers};
 use crate::runtime::store::{Disk, Owner, disk::CborChanges};
@@ -201,12 +202,9 @@ impl fmt::Debug for Server {
 struct Snapshots(AssertUnwindSafe<OnceLock<Arc<Members>>>);
 
 impl<T: Serialize + DeserializeOwned> Codec<T> for Snapshots {
-    fn is_in_use(&self) -> bool {
-        self.0.get().is_some_and(|members| members.wants_cbor())
-    }
-
     fn encode(&self, value: &T) -> Result<Vec<u8>, String> {
-        Encoding::Cbor.encode(value).map_err(|error| error.to_string())
+        let encoding = self.0.get().map_or(Encoding::Cbor, |members| members.encoding());
+        Encoder::new(encoding).embedded(value).map(Vec::from).map_err(|error| error.to_string())
     }
 
     fn decode(&self, bytes: &[u8]) -> Result<T, String> {
@@ -238,7 +236,11 @@ fn check_snapshot<K: Storable, V: Storable>(storage: &Saved<K, V>) -> Result<boo
         return Ok(true);
     }
     let codec: CodecOf<Shard<K, V>> = Arc::new(Snapshots::default());
-    match codec.decode(&Vec::from_iter(parts).concat()) {
+    let bytes = Vec::from_iter(parts).concat();
+    if Encoding::of(&bytes) == Encoding::Postcard {
+        return Ok(true);
+    }
+    match codec.decode(&bytes) {
         Ok(_) => Ok(false),
         Err(error) => Err(format!("the shard's snapshot has another type ({error}); run the program that wrote it")),
     }

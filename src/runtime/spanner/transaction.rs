@@ -2,6 +2,7 @@
 
 use super::{Client, Error, Storable};
 use crate::merkle::digest;
+use crate::runtime::Encoding;
 use crate::size;
 use crate::transaction::spanner::{self, Indication, Request};
 use std::collections::BTreeSet;
@@ -47,7 +48,7 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     ///
     /// Returns an error if the transaction was aborted, or the shard is unavailable.
     pub async fn read(&mut self, key: K) -> Result<Option<V>, Error> {
-        let (key, _) = self.admit(key, None).await?;
+        let (key, _) = self.admit(key, None)?;
         let request = if self.written.contains(&digest(&key)) { Request::ReadForUpdate } else { Request::Read };
         self.value(request(self.number, key)).await
     }
@@ -59,7 +60,7 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     ///
     /// See [`read`](Self::read).
     pub async fn read_for_update(&mut self, key: K) -> Result<Option<V>, Error> {
-        let (key, _) = self.admit(key, None).await?;
+        let (key, _) = self.admit(key, None)?;
         self.value(Request::ReadForUpdate(self.number, key)).await
     }
 
@@ -75,9 +76,9 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     /// # Errors
     ///
     /// Returns an error if the transaction was aborted, or its writes exceed [`WRITE_LIMIT`](spanner::WRITE_LIMIT).
-    /// A value that could not be read back in the database's [encoding](crate::runtime::Encoding) is refused.
+    /// A value that could not be read back from [CBOR](Encoding) is refused.
     pub async fn write(&mut self, key: K, value: V) -> Result<(), Error> {
-        let (key, value) = self.admit(key, Some(value)).await?;
+        let (key, value) = self.admit(key, Some(value))?;
         self.written.insert(digest(&key));
         self.written_bytes += size::of(&(&key, &value));
         self.call(Request::Write(self.number, key, value)).await.map(drop)
@@ -89,7 +90,7 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     ///
     /// See [`Transaction::write`].
     pub async fn delete(&mut self, key: K) -> Result<(), Error> {
-        let (key, _) = self.admit(key, None).await?;
+        let (key, _) = self.admit(key, None)?;
         self.written.insert(digest(&key));
         self.call(Request::Write(self.number, key, None)).await.map(drop)
     }
@@ -120,10 +121,10 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     }
 
     /// Returns a key and a value as the servers will decode them, so that the transaction reads what it will commit.
-    async fn admit(&self, key: K, value: Option<V>) -> Result<(K, Option<V>), Error> {
+    fn admit(&self, key: K, value: Option<V>) -> Result<(K, Option<V>), Error> {
         match self.failure {
             Some(failure) => Err(failure.into()),
-            None => self.client.admit(key, value).await,
+            None => Ok((Encoding::Cbor.admit(&key)?, Encoding::Cbor.admit(&value)?)),
         }
     }
 

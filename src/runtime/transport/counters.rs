@@ -16,7 +16,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 pub enum Refusal {
     /// The remote side does not speak Synod's protocol.
     Garbage,
-    /// The remote side uses another protocol version.
+    /// The remote side uses another protocol version, or runs a release of Synod before 0.1.1.
     Version,
     /// The remote side belongs to another cluster.
     Cluster,
@@ -45,6 +45,10 @@ pub enum Refusal {
 }
 
 impl Refusal {
+    /// The reason and the remedy for [`Refusal::Version`].
+    pub(in crate::runtime) const OLD_RELEASE: &str = "protocol version mismatch: this release of Synod runs beside \
+        0.1.1, and no earlier one; stop all nodes before you upgrade them, or first upgrade each to 0.1.1";
+
     /// All reasons, in declaration order.
     pub const ALL: [Refusal; 14] = [
         Refusal::Garbage,
@@ -68,7 +72,7 @@ impl Display for Refusal {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Refusal::Garbage => "not a Synod node",
-            Refusal::Version => "protocol version mismatch",
+            Refusal::Version => Self::OLD_RELEASE,
             Refusal::Cluster => "cluster name mismatch, or a different initial state",
             Refusal::Node => "node ID mismatch",
             Refusal::Stranger => "node ID is not in the list of peers",

@@ -1,4 +1,5 @@
-//! Today's nodes accept what nodes of commit d3515266 have sent, and open their connections with the same bytes.
+//! Today's nodes refuse nodes of commit d3515266. Synod 0.1.1 sends the same frames, and also announces its version:
+//! with that, they accept what those nodes have sent, and open their connections with the same bytes.
 //!
 //! Two nodes of that commit were started on copies of the fixtures' directories, and a proxy between them recorded both
 //! directions of a connection, as `wire/NAME.dialer` and `wire/NAME.acceptor`. Each test starts one of those nodes on
@@ -11,15 +12,16 @@ use super::systems::open_dynamo;
 use crate::cluster::free_address;
 use serde_json::{Value, json};
 use synod::runtime::crdt::Map;
-use synod::runtime::host::{Feature, Members};
+use std::time::Duration;
 use synod::runtime::replica::{Engine, Error, Options};
-use synod::runtime::store::Owner;
 use synod_test_support::od;
 use synod_test_support::wait::{soon, until_async};
 use tokio::io::{self, AsyncRead, AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
 const RELEASE: &str = "d3515266";
+
+const ADVICE: &str = "stop all nodes before you upgrade them, or first upgrade each to 0.1.1";
 
 /// The reply of an accepting node that goes on to send its introduction.
 const INTRODUCTION_FOLLOWS: &[u8] = b"SYNOD\n\0\x02\0\x01\x04";
@@ -31,7 +33,13 @@ struct Recording {
 }
 
 impl Recording {
+    /// Returns a recording with the fields that Synod 0.1.1 adds to an introduction and to a request to join.
     fn load(name: &str) -> Self {
+        let Recording { dialer, acceptor } = Recording::unchanged(name);
+        Recording { dialer: with_new_fields(dialer), acceptor: with_new_fields(acceptor) }
+    }
+
+    fn unchanged(name: &str) -> Self {
         let load = |side| {
             let dump = std::fs::read_to_string(source(RELEASE, "wire").join(format!("{name}.{side}.od")));
             od::bytes(&dump.unwrap())
@@ -58,6 +66,22 @@ impl Recording {
             }
         }
     }
+}
+
+/// Changes the JSON that follows the first message of the handshake, if there is any.
+fn with_new_fields(mut bytes: Vec<u8>) -> Vec<u8> {
+    let start = 10 + usize::from(u16::from_be_bytes([bytes[8], bytes[9]]));
+    let Some((length, rest)) = bytes[start..].split_first_chunk() else { return bytes };
+    let length = u32::from_be_bytes(*length) as usize;
+    let Some(Ok(Value::Object(mut fields))) = rest.get(..length).map(serde_json::from_slice) else { return bytes };
+    if fields.contains_key("algorithm") {
+        fields.insert("synod".into(), json!({"version": "0.1.1"}));
+    } else if fields.contains_key("address") {
+        fields.insert("reuses_ids".into(), json!(true));
+    }
+    let json = serde_json::to_vec(&fields).unwrap();
+    bytes.splice(start..start + 4 + length, (json.len() as u32).to_be_bytes().into_iter().chain(json));
+    bytes
 }
 
 /// Reads a message of the handshake, whose header ends with the length of the rest.
@@ -165,7 +189,7 @@ async fn an_old_query_learns_that_its_storage_was_lost() {
 
 /// A new replica read the membership, and then asked for an ID.
 #[tokio::test]
-async fn an_old_replica_is_assigned_an_id() {
+async fn a_replica_is_assigned_an_id_unless_its_release_is_too_old() {
     let fixture = Fixture::new(RELEASE, "raft_checkable", 1);
     let member = open_replica(&fixture, 0, Machine::Checkable).await;
     member.propose(push(ENTRIES)).await.unwrap();
@@ -177,6 +201,10 @@ async fn an_old_replica_is_assigned_an_id() {
     let recorded = b"127.0.0.1:17402";
     let start = join.dialer.windows(recorded.len()).position(|bytes| bytes == recorded).unwrap();
     join.dialer[start..][..recorded.len()].copy_from_slice(joining.as_bytes());
+
+    let mut old = Recording::unchanged("join").dial(own).await;
+    let refusal = String::from_utf8(soon(read_with_length(&mut old)).await).unwrap();
+    assert!(refusal.contains(ADVICE), "{refusal}");
 
     let steps = [(Recording::load("membership"), 2, json!([own, ""])), (join, 3, json!([own, "", joining]))];
     for (recording, version, addresses) in steps {
@@ -202,27 +230,21 @@ async fn a_join_begins_as_before() {
     assert_eq!(hello, read_handshake(&mut &Recording::load("join").dialer[..]).await.unwrap());
 }
 
-/// Both replicas have run this release, so its features have started. Then replica 0 returns to the old one.
+/// Without the byte that offers an introduction, the handshake is that of 28eb5bf0.
 #[tokio::test]
-async fn a_member_may_return_to_a_release_without_features() {
-    let fixture = Fixture::new(RELEASE, "raft_memory", 2);
-    let file = fixture.path(1).join("replica.json");
-    let mut record: Value = serde_json::from_slice(&std::fs::read(&file).unwrap()).unwrap();
-    record.as_object_mut().unwrap().remove("checksum");
-    let announcement = json!({"version": "0.1.1", "features": ["context"]});
-    record["features"] = json!({"started": ["context"], "announced": {"0": announcement}});
-    std::fs::write(&file, record.to_string()).unwrap();
-
-    let mut config = fixture.config(1, None);
-    config.timers.scale = 1000.0;
-    let follower = ledger::open_in_memory(Options::from_config(fixture.path(1), config)).await;
-    let _connection = Recording::load("raft_memory").dial(&fixture.addresses[1]).await;
-    soon(follower.status().wait_for(|status| status.applied_index == ENTRIES + 2)).await.unwrap();
-    follower.shutdown().await.unwrap();
-
-    let owner = Owner { cluster: String::new(), node: 1.into(), algorithm: String::new() };
-    let record = Members::read(&file, owner).unwrap().unwrap();
-    assert!(record.has_started(Feature::Context) && !record.has_started(Feature::Progress));
-    assert_eq!(record.members_without(Feature::Context), [0]);
-    assert_eq!(record.synod_versions()[&0], None);
+async fn a_replica_refuses_a_peer_before_0_1_1_and_its_errors_say_how_to_upgrade() {
+    let introduced = Recording::unchanged("raft_memory").dialer;
+    let mut unintroduced = read_handshake(&mut &introduced[..]).await.unwrap();
+    assert_eq!(unintroduced.remove(11), 0);
+    unintroduced[9] -= 1;
+    unintroduced[10] &= 0x7f;
+    for handshake in [introduced, unintroduced] {
+        let fixture = Fixture::new(RELEASE, "raft_memory", 2);
+        let options = Options::from_config(fixture.path(1), fixture.config(1, None));
+        let follower = ledger::open_in_memory(options.timeout(Duration::from_millis(100))).await;
+        let mut connection = TcpStream::connect(&fixture.addresses[1]).await.unwrap();
+        connection.write_all(&handshake).await.unwrap();
+        soon(until_async(async || follower.read(()).await.unwrap_err().to_string().contains(ADVICE))).await;
+        assert!(follower.status().borrow().applied_index <= ENTRIES);
+    }
 }

@@ -140,7 +140,7 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
     where
         A::Storage: Patch,
     {
-        self.start_encoded_on(members, store, tcp, CborTcp::new).await
+        self.start_encoded_on(members, store, tcp, CborTcp).await
     }
 
     /// Like [`start_encoded`](Self::start_encoded). `finish` may add settings to the transport.
@@ -154,6 +154,7 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
     where
         A::Storage: Patch,
     {
+        members.set_encoded_values();
         let policy = Policy::node(self.parts.remedy);
         self.on_host(members, store, tcp, policy, finish).start().await
     }

@@ -1,7 +1,6 @@
 //! The calls with which an orchestrator or an operator steers a deployment.
 
 use super::handle::Replica;
-use crate::runtime::host::Feature;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::log::engine::View;
@@ -96,8 +95,6 @@ impl<C, O> Replica<C, O> {
             Some(format!("this replica runs version {own}"))
         } else if !others.is_empty() {
             Some(format!("the replicas {others:?} are not known to run it; upgrade and start them, or remove them"))
-        } else if !members.has_started(Feature::Confirmation) {
-            Some(format!("upgrade Synod on the replicas {:?}", members.members_without(Feature::Confirmation)))
         } else {
             None
         }

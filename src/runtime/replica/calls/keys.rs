@@ -36,7 +36,6 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// - [`Error::TooManyKeys`] if the key is new, and the others fill their [limit](super::Options::key_bytes).
     /// - [`Error::OutputLost`] if the first output could not be stored, or is not of the present type; see
     ///   [`Upgrade::outputs`](super::Upgrade::outputs).
-    /// - [`Error::Unavailable`] while a member runs a release of Synod without keys.
     ///
     /// # Cancel safety
     ///
@@ -45,7 +44,6 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     pub async fn propose_with_key(&self, key: impl AsRef<[u8]>, command: C) -> Result<O, Error> {
         let key = self.check_key(key.as_ref())?;
         let command = self.encode(command)?;
-        self.wait_for_envelopes().await?;
         let command = self.tag(command, 0).await?;
         let retention_millis = self.shared.retention.millis();
         let mut is_submitted = false;

@@ -2,7 +2,6 @@
 
 use super::handle::Replica;
 use crate::runtime::Encoding;
-use crate::runtime::host::Feature;
 use crate::runtime::replica::COMMAND_LIMIT;
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::values::command_type::CommandType;
@@ -33,9 +32,11 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
         if !shared.restrictions.borrow().variants.is_empty() {
             Box::pin(self.wait_for_variants(&command)).await?;
         }
+        // It has also learned the cluster's encoding only now. In CBOR, a large command may be postcard.
+        let encoding = if shared.members.wants_cbor() { Encoding::of(command.bytes()) } else { Encoding::Postcard };
         loop {
             let version = *shared.version.borrow();
-            let tag = Tag::new(version, Encoding::of(command.bytes()));
+            let tag = Tag::new(version, encoding);
             let converted = self.downgrade(tag, command.clone());
             if let Some(bytes) = converted.map_err(|error| Error::Invalid(error.to_string()))? {
                 return Ok(Tagged { bytes, tag, session });
@@ -64,32 +65,6 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
 
     fn command_type(&self) -> CommandType {
         self.shared.upgrades.command_type.expect("opening the replica has set it")
-    }
-
-    /// Waits until all members can read an envelope.
-    pub(crate) async fn wait_for_envelopes(&self) -> Result<(), Error> {
-        let members = &self.shared.members;
-        // The subscription comes before the check, so that no change is missed between them.
-        let mut changes = members.subscribe();
-        let started = async { while !members.has_started(Feature::Context) && changes.changed().await.is_ok() {} };
-        tokio::select! {
-            biased;
-            _ = timeout(self.shared.timeout, started) => {}
-            reason = self.stopped() => return Err(reason),
-        }
-        if members.has_started(Feature::Context) {
-            return Ok(());
-        }
-        let lacking = members.members_without(Feature::Context);
-        Err(Error::Unavailable(if lacking.is_empty() {
-            "the call would prevent a rollback to an earlier Synod; complete the deployment, and confirm its version"
-                .into()
-        } else {
-            format!(
-                "the call needs a release of Synod that the members {lacking:?} are not known to run; upgrade and \
-                 start them, or remove them"
-            )
-        }))
     }
 
     async fn wait_for_variants(&self, command: &Blob) -> Result<(), Error> {

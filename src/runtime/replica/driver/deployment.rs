@@ -2,7 +2,6 @@
 
 use crate::quorum::ProcessSet;
 use crate::runtime::env::Tunable;
-use crate::runtime::host::Feature;
 use crate::runtime::replica::shared::{Senders, Shared};
 use crate::runtime::replica::versions::probe::Peers;
 use crate::runtime::replica::versions::program::{FOUNDING_VERSION, ORIGIN, PROGRAM, Program, adopted_origin};
@@ -56,19 +55,12 @@ impl Deployment {
         has_changed |= program.compare_builds(&ids, &peers);
         self.introduced = ids.iter().copied().filter(|id| peers.contains_key(id)).map(Id::from).collect();
         let others = || ids.iter().filter(|id| **id != shared.id).map(|id| peers.get(id));
-        let mut common = peers.values().map(|peer| peer.common_version).fold(seen, u32::max);
-        // Commit 5302dc45 writes a version as soon as all members run it.
-        if others().flatten().any(|peer| !peer.activates) {
-            common = common.max(others().map(|peer| peer.map_or(0, Program::version)).min().unwrap_or(0));
-        }
+        let common = peers.values().map(|peer| peer.common_version).fold(seen, u32::max);
         if common.min(version) > program.common_version {
             program.common_version = common.min(version);
             program.format_in_effect = None;
             has_changed = true;
             senders.version.send_replace(program.common_version);
-            if program.common_version == version {
-                members.defer(Feature::Context, false);
-            }
         }
         has_changed |= program.learn_format_in_effect(peers.values());
         let is_active = program.common_version == version;

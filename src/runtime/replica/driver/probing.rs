@@ -1,7 +1,6 @@
 //! Carries the [probes](crate::runtime::replica::versions::probe) of the commands in the queue.
 
 use super::Driver;
-use crate::runtime::Encoding;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::actor::Note;
 use crate::runtime::replica::shared::call::{Action, Call};
@@ -23,19 +22,16 @@ impl<O: Send + 'static> Driver<O> {
 
     /// Returns `false` if all calls in the queue have passed.
     fn begin_round(&mut self) -> bool {
-        let needs_postcard = self.shared.members.encoding() == Encoding::Postcard;
         let mut commands = Vec::new();
         let mut bytes = 0;
         let mut last_place = None;
-        for (place, Call { action, .. }) in self.queue.range_mut(self.prober.passed + 1..) {
+        for (place, Call { action, .. }) in self.queue.range(self.prober.passed + 1..) {
             bytes += action.weight();
             if last_place.is_some() && bytes > self.shared.limits.batch() {
                 break;
             }
             last_place = Some(*place);
-            // A command that cannot be converted is refused when it is submitted.
-            if (!needs_postcard || action.convert_to_postcard(&self.shared.upgrades).is_ok())
-                && let Action::Propose(command) | Action::ProposeOnce { command, .. } = action
+            if let Action::Propose(command) | Action::ProposeOnce { command, .. } = action
                 && let Some(command) = command.tagged()
             {
                 commands.push((*place, command));

@@ -5,7 +5,6 @@
 
 use super::Driver;
 use crate::runtime::env::Tunable;
-use crate::runtime::host::Feature;
 use crate::runtime::replica::log::actor::Note;
 use crate::runtime::replica::log::engine::View;
 use crate::runtime::replica::shared::Shared;
@@ -37,9 +36,7 @@ impl Promotions {
     pub fn permits(&self, learner: Id, shared: &Shared) -> bool {
         let is_current =
             |(applied, time): &(u64, Instant)| *applied >= self.required && time.elapsed() < VALIDITY.get();
-        // An earlier release of Synod sends no reports, but still announces its program.
-        let sends_reports = shared.members.peer_has(learner.into(), Feature::Progress);
-        if sends_reports && !self.reports.get(&learner).is_some_and(is_current) {
+        if !self.reports.get(&learner).is_some_and(is_current) {
             return false;
         }
         let program = shared.members.of_peer::<Program>(learner.into(), PROGRAM);
@@ -60,7 +57,7 @@ impl<O: Send + 'static> Driver<O> {
         // A voter that forgot that it has a state would wait for one, perhaps from peers that have forgotten it too.
         let has_state = !shared.awaits_state.load(Relaxed) && shared.members.is_durable(AWAITS_STATE);
         let works = has_state && !self.readiness.is_hung && !shared.is_replacing.load(Relaxed);
-        if works && shared.members.peer_has(leader.into(), Feature::Progress) {
+        if works {
             self.notes.retain(|(_, note)| !matches!(note, Note::Progress(_)));
             self.notes.push_back((leader, Note::Progress(shared.applied.load(Relaxed))));
         }

@@ -3,7 +3,6 @@
 use super::Driver;
 use super::clocks::Now;
 use crate::runtime::env;
-use crate::runtime::host::Feature;
 use crate::runtime::replica::log::actor::Note;
 use crate::runtime::replica::log::clock_note::ClockNote;
 use crate::runtime::replica::shared::call::Action;
@@ -36,17 +35,7 @@ impl<O: Send + 'static> Driver<O> {
     pub(super) fn stamp(&mut self) -> Stamp {
         let configuration = self.shared.view.borrow().configuration;
         let time = self.reads_clocks.then(|| self.clocks.time(configuration, now())).flatten();
-        if !self.shared.declared.uses_context {
-            return Stamp { time, is_for_all: false };
-        }
-        let members = &self.shared.members;
-        if members.has_started(Feature::Context) {
-            return Stamp { time, is_for_all: true };
-        }
-        // The feature starts a moment after the version. Commands wait, or that version would see one without a time.
-        let is_active = *self.shared.version.borrow() == self.shared.upgrades.version();
-        let is_imminent = is_active && members.members_without(Feature::Context).is_empty();
-        Stamp { time: time.filter(|_| !is_imminent), is_for_all: is_imminent }
+        Stamp { time, is_for_all: self.shared.declared.uses_context }
     }
 
     /// A command waits for the time.
@@ -74,8 +63,7 @@ impl<O: Send + 'static> Driver<O> {
         let configuration = self.shared.view.borrow().configuration;
         let reachable = self.shared.reachable();
         for peer in configuration.members().intersection(reachable).iter() {
-            let id = usize::from(peer);
-            if id != self.shared.id && is_due(self, peer) && self.shared.members.peer_has(id, Feature::Context) {
+            if usize::from(peer) != self.shared.id && is_due(self, peer) {
                 self.send_clock_note(peer, ClockNote::Request);
             }
         }

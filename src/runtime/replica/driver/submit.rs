@@ -3,10 +3,8 @@
 use super::pending::{Pending, Purpose};
 use super::{Driver, Round, Submission};
 use crate::consensus::raft;
-use crate::runtime::Encoding;
 use crate::runtime::env::lock;
 use crate::runtime::host::Reconciler;
-use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::actor::Request;
 use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::log::engine::{View, WINDOW};
@@ -104,7 +102,6 @@ impl<O: Send + 'static> Driver<O> {
         if self.queue.is_empty() {
             return;
         }
-        let needs_postcard = self.shared.members.encoding() == Encoding::Postcard;
         let passed = self.last_passed();
         let stamp = self.stamp();
         let mut reads = Vec::new();
@@ -120,10 +117,8 @@ impl<O: Send + 'static> Driver<O> {
                 self.on_missing_time();
                 break;
             }
-            let (place, mut call) = entry.remove_entry();
-            if needs_postcard && let Err(error) = call.action.convert_to_postcard(&self.shared.upgrades) {
-                call.answer(Err(Error::Invalid(format!("cannot encode the command: {error}"))));
-            } else if call.action.is_read() {
+            let (place, call) = entry.remove_entry();
+            if call.action.is_read() {
                 reads.push((place, call));
             } else if self.add_call(batch, place, call) {
                 bytes += weight;

@@ -52,7 +52,7 @@ async fn count_down(carrier: &Carrier) {
         timers.advance(&table, now - last);
         last = now;
         if carrier.replica().leader() == Some(carrier.replica().id()) {
-            for change in timers.take_due(&table).into_iter().filter(|change| carrier.can_carry(change)) {
+            for change in timers.take_due(&table) {
                 let carrier = carrier.clone();
                 // If it fails, the timers return it again.
                 env::spawn(async move { carrier.submit(change).await });

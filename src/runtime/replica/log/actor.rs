@@ -108,11 +108,9 @@ pub(crate) enum Note {
     /// A committed roster, from which a replica that has missed the current leader's addition learns its address.
     Roster(Arc<Roster>),
     Transfer(Transfer),
-    /// Only a replica that has announced its build can decode it.
     Probe(Probe),
-    /// The index that a learner's machine has applied. The receiver must have `Feature::Progress`.
+    /// The index that a learner's machine has applied.
     Progress(u64),
-    /// Only a replica that has announced `Feature::Context` can decode it.
     Clock(ClockNote),
 }
 
@@ -126,7 +124,7 @@ pub(crate) struct Wire<W> {
 pub(crate) enum Body<W> {
     Engine(W),
     Note(Note),
-    /// A message of the engine from or to a later holder of an ID. There is none before `Feature::Reuse` has started.
+    /// A message of the engine from or to a later holder of an ID.
     Fenced(Holders, W),
 }
 

@@ -20,7 +20,7 @@ pub(crate) enum Command {
     Tagged(Tagged),
     Join(Box<Join>),
     Report(Box<Report>),
-    /// An operator lets this held version take effect. It needs `Feature::Confirmation`.
+    /// An operator lets this held version take effect.
     Confirm(u32),
     Enveloped(Box<Envelope>, Tagged),
     Reuse(Box<Reuse>),

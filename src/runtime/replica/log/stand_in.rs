@@ -30,18 +30,20 @@ pub(crate) enum Part {
     Head(u64, Arc<Roster>),
     /// A chunk of such a state. In a snapshot without one, these hold the [`LastCommands`].
     Chunk(Blob),
-    /// Plain commands of the backlog. They matter only to the replica that took the snapshot: another installs it only
-    /// once its machine has stored them all.
+    /// Plain commands of the backlog, in the snapshots of earlier releases.
     Backlog(Vec<Blob>),
     /// The first part for a machine in memory. Commit 28eb5bf0 cannot decode it, and so cannot take it for an empty
     /// state. If the flag is set, the chunks of the state before the backlog follow.
     MemoryHead(u64, Arc<Roster>, bool),
+    /// Commands of the backlog without envelopes, in the snapshots of earlier releases.
     TaggedBacklog(Vec<Tagged>),
     Versions(Arc<Versions>),
     /// A version that is confirmed, and not in effect yet. It follows the part with the versions.
     Confirmed(u32),
-    /// The replicated time. This part and the next exist only after the first envelope.
+    /// The replicated time. This part exists only after the first envelope.
     Time(u64),
+    /// Commands of the backlog. They matter only to the replica that took the snapshot: another installs it only once
+    /// its machine has stored them all.
     LoggedBacklog(Vec<Logged>),
     /// Only a cluster that has reused an ID has this part.
     Generations(Arc<Generations>),
@@ -241,9 +243,8 @@ impl StateMachine for StandIn {
         let chunks = self.image.clone().map_or_else(|| self.last_commands.encode(), |image| image.chunks);
         let backlog = iter::from_fn(|| {
             let count = fitting(CHUNK.get(), backlog.iter(), |logged| logged.weight()).count();
-            (count > 0).then(|| Part::of_backlog(backlog.drain(..count).collect()))
+            (count > 0).then(|| Part::LoggedBacklog(backlog.drain(..count).collect()))
         });
-        // Earlier releases cannot read this part.
         let versions = (*self.versions != Versions::default()).then(|| Part::Versions(self.versions.clone()));
         let versions = versions.into_iter().chain(self.versions.confirmed().map(Part::Confirmed));
         let time = (self.time > 0).then_some(Part::Time(self.time));
@@ -295,17 +296,6 @@ impl StateMachine for StandIn {
 }
 
 impl Part {
-    /// Returns the earliest kind of part that can hold these commands, so that earlier releases can read it.
-    fn of_backlog(commands: Vec<Logged>) -> Self {
-        if commands.iter().any(|logged| logged.envelope.is_some()) {
-            Part::LoggedBacklog(commands)
-        } else if commands.iter().all(|logged| logged.command.is_plain()) {
-            Part::Backlog(commands.into_iter().map(|logged| logged.command.bytes).collect())
-        } else {
-            Part::TaggedBacklog(commands.into_iter().map(|logged| logged.command).collect())
-        }
-    }
-
     /// Returns the index that the machine must have stored before a snapshot that begins with this part is installed.
     pub fn requires(&self, is_on_disk: bool) -> Option<u64> {
         match self {

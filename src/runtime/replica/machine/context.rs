@@ -58,9 +58,6 @@ impl<'a> Context<'a> {
     ///   still until they reach it.
     ///
     /// [`Sandbox::set_date`](super::Sandbox::set_date) gives a simulated machine a wrong clock.
-    ///
-    /// While a member runs a release of Synod without this method, or may be rolled back to one, the time is
-    /// [`UNIX_EPOCH`].
     pub fn time(&self) -> SystemTime {
         self.time
     }

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 #[serde(transparent)]
 pub(crate) struct Generations(BTreeMap<usize, u64>);
 
-/// A change of the roster that concerns a reused ID. It needs `Feature::Reuse`.
+/// A change of the roster that concerns a reused ID.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(crate) enum Reuse {
     /// A join under an ID that was [free](Roster::free_ids) in the version of the roster that the join names.

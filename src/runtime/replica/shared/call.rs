@@ -6,9 +6,6 @@ use crate::runtime::replica::log::command::{Command, Logged};
 use crate::runtime::replica::log::stand_in::{Image, Updates};
 use crate::runtime::replica::log::transfer::Transfer;
 use crate::runtime::replica::values::encoding::Blob;
-use crate::runtime::replica::values::tag::Tag;
-use crate::runtime::replica::values::tagged::Tagged;
-use crate::runtime::replica::values::upgrade::Upgrades;
 use stateright::actor::Id;
 use std::any::Any;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
@@ -81,24 +78,6 @@ impl Action {
             Action::Propose(command) => command.envelope().is_some_and(|envelope| envelope.is_repeatable()),
             action => matches!(action, Action::ProposeOnce { .. }),
         }
-    }
-
-    /// A new replica encodes commands before it knows the encoding of its cluster.
-    pub fn convert_to_postcard(&mut self, upgrades: &Upgrades) -> Result<(), MachineError> {
-        if let Action::Propose(command) | Action::ProposeOnce { command, .. } = self
-            && let Some(tagged) = command.tagged()
-            && tagged.tag.encoding == Encoding::Cbor
-        {
-            let current = upgrades.command(tagged.tag, &tagged.bytes)?.into_owned();
-            let tag = Tag::new(tagged.tag.version, Encoding::Postcard);
-            let bytes = upgrades.downgrade(tag, current)?.ok_or("the cluster uses postcard")?;
-            let converted = Tagged { bytes, tag, session: tagged.session };
-            match command {
-                Command::Enveloped(_, inner) => *inner = converted,
-                _ => *command = converted.into(),
-            }
-        }
-        Ok(())
     }
 
     /// Returns the bytes that the call counts for while it is in flight.

@@ -54,7 +54,7 @@ pub struct Status {
     /// gauge `synod_replica_state_differs`.
     pub state_differs: BTreeSet<usize>,
     /// The version of Synod that each member ran when it last connected to this replica, and this replica's own. It is
-    /// `None` for a member that has not connected yet, or that runs a release before 0.1.1.
+    /// `None` for a member that has not connected yet.
     pub synod_versions: BTreeMap<usize, Option<String>>,
 }
 

@@ -5,7 +5,7 @@ use super::options::Options;
 use super::seed::{self, Seed};
 use crate::consensus::replicated_log::DurableOf;
 use crate::runtime::env::{self, fs};
-use crate::runtime::host::{Feature, Members, Site};
+use crate::runtime::host::{Members, Site};
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::engine::Consensus;
 use crate::runtime::replica::log::stand_in::StandIn;
@@ -17,7 +17,7 @@ use crate::runtime::replica::values::encoding::{self, Unencodable};
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::tagged::Tagged;
 use crate::runtime::replica::values::upgrade::Upgrades;
-use crate::runtime::replica::versions::program::{AWAITS_STATE, FOUNDING_VERSION, ORIGIN, PROGRAM, Program, convert};
+use crate::runtime::replica::versions::program::{AWAITS_STATE, Baseline, FOUNDING_VERSION, ORIGIN, PROGRAM, Program, convert};
 use crate::runtime::store::Disk;
 use crate::runtime::store::disk::{self, Changes};
 use crate::runtime::{Encoding, Store};
@@ -43,10 +43,9 @@ pub(super) fn describe<A: Application>(
         formats,
         common_version: 0,
         seed: None,
-        assigns_ids: true,
+        baseline: Baseline::default(),
         has_names: false,
         lacking: Default::default(),
-        activates: true,
         build: Some(crc32fast::hash(build.as_bytes())),
         other_builds: Default::default(),
         format_in_effect: None,
@@ -90,9 +89,6 @@ pub(crate) fn open<E: Consensus, A: Application>(
         (None, None) => start.first().map(|()| None)?,
     };
     let program = start.finish(first_log.is_some())?;
-    // The release to which a trial may return need not know envelopes. A new cluster has no such release.
-    let is_founding = first_log.is_some() || members.get(FOUNDING_VERSION) == Some(program.version());
-    members.defer(Feature::Context, program.common_version < program.version() && !is_founding);
     // The machine is durable by now, so the log may claim that it has the commands up to its snapshot.
     if let Some(log) = first_log {
         store.save(&log.into()).map_err(Error::store)?;

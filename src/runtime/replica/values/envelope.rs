@@ -1,7 +1,6 @@
 //! What the runtime adds to a command: the time, and the key under which its output is kept.
 //!
-//! No envelope is written before [`Feature::Context`](crate::runtime::host::Feature::Context) has started, or for an
-//! application that needs none.
+//! No envelope is written for an application that needs none.
 
 use super::encoding::{Blob, RUNTIME};
 use super::lock::Operation;

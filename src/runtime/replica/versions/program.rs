@@ -40,20 +40,15 @@ pub(crate) struct Program {
     pub common_version: u32,
     /// The ID of the backup or the recovery that founded the cluster, on its founders.
     pub seed: Option<u64>,
-    /// Whether its release of Synod knows [joins](crate::runtime::replica::start::join).
-    #[serde(default)]
-    pub assigns_ids: bool,
+    #[serde(flatten, skip_deserializing)]
+    pub baseline: Baseline,
     /// Whether it may write CBOR, in which the names of fields and variants matter.
     #[serde(default)]
     pub has_names: bool,
     /// The variants of its commands that the program of each member lacks, or lacked when it was last seen.
     #[serde(default)]
     pub lacking: BTreeMap<usize, BTreeSet<String>>,
-    /// Whether its release of Synod takes part in [activations](super::activation).
-    #[serde(default)]
-    pub activates: bool,
-    /// Identifies the executable, the machine's type and the version. Earlier releases of Synod have none, and respond
-    /// to no [probe](super::probe).
+    /// Identifies the executable, the machine's type and the version. The records of earlier releases have none.
     #[serde(default)]
     pub build: Option<u32>,
     /// The members that have another build, or had one when they were last seen.
@@ -66,6 +61,19 @@ pub(crate) struct Program {
     /// The formats of the previous program, while that may return. The record has them in place of `formats`.
     #[serde(skip)]
     pub previous: Option<BTreeMap<u32, Format>>,
+}
+
+/// What every peer can do. Synod 0.1.1 takes a program without these fields for one of an earlier release.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Baseline {
+    assigns_ids: bool,
+    activates: bool,
+}
+
+impl Default for Baseline {
+    fn default() -> Self {
+        Baseline { assigns_ids: true, activates: true }
+    }
 }
 
 fn last_two<S: Serializer>(formats: &BTreeMap<u32, Format>, serializer: S) -> Result<S::Ok, S::Error> {
@@ -199,7 +207,7 @@ impl Program {
 
     /// Updates the `members` with another build, and returns whether they have changed.
     pub fn compare_builds(&mut self, members: &[usize], peers: &BTreeMap<usize, Program>) -> bool {
-        let is_other = |peer: &Program| peer.build.is_some() && peer.build != self.build;
+        let is_other = |peer: &Program| peer.build != self.build;
         let others =
             members.iter().copied().filter(|id| peers.get(id).map_or(self.other_builds.contains(id), is_other));
         let others = others.collect();
@@ -277,15 +285,15 @@ impl Extension for Exchanges {
         own.objection(&peer)
     }
 
-    /// Commit 28eb5bf0 sends only the origin and the roster, and ignores the rest.
+    /// Synod 0.1.1 expects the origin and the roster before the view.
     fn encode_view(&self, own: &Map<String, Value>, view: &View) -> Option<Vec<u8>> {
         let roster = Roster::of_voters(view.founders, &view.changes.clone().at(view.version));
-        let released = postcard::to_stdvec(&(u32::deserialize(own.get(ORIGIN)?).ok()?, roster)).ok()?;
-        Some([released, serde_json::to_vec(view).ok()?].concat())
+        let prefix = postcard::to_stdvec(&(u32::deserialize(own.get(ORIGIN)?).ok()?, roster)).ok()?;
+        Some([prefix, serde_json::to_vec(view).ok()?].concat())
     }
 
-    fn decode_view(&self, own: &Map<String, Value>, bytes: &[u8]) -> Option<View> {
-        let ((origin, roster), rest) = postcard::take_from_bytes::<(u32, Roster)>(bytes).ok()?;
-        serde_json::from_slice(rest).ok().or_else(|| (own.get(ORIGIN)? == origin).then(|| roster.view()))
+    fn decode_view(&self, bytes: &[u8]) -> Option<View> {
+        let (_prefix, view) = postcard::take_from_bytes::<(u32, Roster)>(bytes).ok()?;
+        serde_json::from_slice(view).ok()
     }
 }

@@ -198,6 +198,23 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     }
 
     pub(super) fn save_value(&mut self, database: &Database, value: &S) -> Result<(), Fault> {
+        match self.write_value(database, value) {
+            // A peer that has been converted, or a client, has sent a value that needs CBOR.
+            Err(Fault::Unwritable { .. }) if F::SUPPORTS_CBOR && self.encoding == Encoding::Postcard => {
+                self.convert_to_cbor(database, value)?;
+            }
+            written => written?,
+        }
+        self.found = None;
+        self.saves += 1;
+        if self.coming.is_none() {
+            let until = (self.extent.last, self.extent.weights.1);
+            self.coming = F::coming(value).map(|coming| Writing::new(coming, until, &self.places));
+        }
+        Ok(())
+    }
+
+    fn write_value(&mut self, database: &Database, value: &S) -> Result<(), Fault> {
         if let Some((entry, change)) = self.change_to(value)? {
             self.write(database, entry)?;
             // Cheaper than to remember all of the new value.
@@ -210,13 +227,25 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             }
             self.before = F::remembered(value);
         }
-        self.found = None;
-        self.saves += 1;
-        if self.coming.is_none() {
-            let until = (self.extent.last, self.extent.weights.1);
-            self.coming = F::coming(value).map(|coming| Writing::new(coming, until, &self.places));
-        }
         Ok(())
+    }
+
+    /// Saves the value whole, since only a whole value names the encoding of the changes after it.
+    fn convert_to_cbor(&mut self, database: &Database, value: &S) -> Result<(), Fault> {
+        if let Some(coming) = self.coming.take() {
+            self.abandon(&coming);
+        }
+        self.encoding = Encoding::Cbor;
+        self.before = F::remembered(value);
+        let entry = self.entry(Kind::Whole, self.extent.incarnation, &self.before)?;
+        self.write(database, entry)
+    }
+
+    /// Frees the space of announced pieces that no value will have.
+    fn abandon(&mut self, coming: &Writing<S>) {
+        if let Some(pieces) = &mut self.pieces {
+            writing::release(pieces, coming.places(), &self.places);
+        }
     }
 
     /// Saves a value if it has the announced pieces, and returns whether it has.
@@ -224,8 +253,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         let Some(mut coming) = self.coming.take() else { return Ok(false) };
         let before = self.before.as_ref().filter(|_| F::has_pieces_of(value, coming.value())).and_then(F::coming);
         let Some(change) = before.and_then(|before| F::change(&before, value)) else {
-            let places = &self.places;
-            self.pieces.iter_mut().for_each(|pieces| writing::release(pieces, coming.places(), places));
+            self.abandon(&coming);
             return Ok(false);
         };
         let entry = self.entry(Kind::Change, self.extent.incarnation, &change)?;

@@ -9,7 +9,6 @@ use crate::runtime::transport::{Addresses, Counters, Identity, Inbound, Outbox, 
 use crate::runtime::{Encoding, round_trip};
 use serde::{Serialize, de::DeserializeOwned};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use tokio::sync::{mpsc, watch};
 
 /// In postcard, no message that begins with an enum or a number of up to 64 bits begins like this.
@@ -19,45 +18,12 @@ type Encoded = Result<(Key, bool), Box<dyn std::error::Error>>;
 
 /// The functions are pointers, so that other nodes do not compile the code.
 pub(super) struct Codec<W> {
-    encode: fn(Encoding, u64, &W, usize, &mut Vec<u8>) -> Encoded,
-    decode: fn(&[u8], &AtomicBool) -> Option<(u64, W)>,
-    has_received_cbor: Arc<AtomicBool>,
-}
-
-impl<W> Codec<W> {
-    /// A client has no host that names the `encoding`. It prefers postcard until a server has sent it CBOR.
-    pub fn encode(
-        &self,
-        encoding: Option<Encoding>,
-        number: u64,
-        message: &W,
-        limit: usize,
-        frame: &mut Vec<u8>,
-    ) -> Encoded {
-        let mut encode = |encoding| (self.encode)(encoding, number, message, limit, frame);
-        match encoding {
-            Some(encoding) => encode(encoding),
-            None if self.has_received_cbor.load(Relaxed) => encode(Encoding::Cbor),
-            None => encode(Encoding::Postcard).or_else(|_| encode(Encoding::Cbor)),
-        }
-    }
-
-    pub fn decode(&self, frame: &[u8]) -> Option<(u64, W)> {
-        (self.decode)(frame, &self.has_received_cbor)
-    }
+    pub encode: fn(Encoding, u64, &W, usize, &mut Vec<u8>) -> Encoded,
+    pub decode: fn(&[u8]) -> Option<(u64, W)>,
 }
 
 /// A transport that receives both encodings, and sends the one that its host names.
-pub(in crate::runtime) struct CborTcp {
-    tcp: Tcp,
-    pub has_received_cbor: Arc<AtomicBool>,
-}
-
-impl CborTcp {
-    pub fn new(tcp: Tcp) -> Self {
-        CborTcp { tcp, has_received_cbor: Arc::default() }
-    }
-}
+pub(in crate::runtime) struct CborTcp(pub Tcp);
 
 impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for CborTcp {
     type Error = Error;
@@ -68,40 +34,55 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for CborTcp 
         addresses: watch::Receiver<Addresses>,
         inbox: mpsc::Sender<Inbound<W>>,
     ) -> Result<impl Outbox<W>, Error> {
-        let CborTcp { tcp, has_received_cbor } = self;
-        tcp.start_with(Some(Codec { encode, decode, has_received_cbor }), identity, addresses, inbox)
+        self.0.start_with(Some(Codec { encode, decode }), identity, addresses, inbox)
     }
 
     fn counters(&self) -> Arc<Counters> {
-        self.tcp.counters.clone()
+        self.0.counters.clone()
     }
 }
 
+/// Prefers `encoding`. A node on postcard must pass on its peers' values that need CBOR, and actors bound their messages
+/// without counting the names that CBOR adds.
 fn encode<W>(encoding: Encoding, number: u64, message: &W, limit: usize, frame: &mut Vec<u8>) -> Encoded
 where
     W: Serialize + DeserializeOwned,
 {
-    if encoding == Encoding::Postcard {
-        let key = frame::encode_keyed(number, message, limit, frame)?;
-        round_trip::read_back::<(u64, W)>(&frame[HEADER..])?;
-        return Ok(key);
-    }
+    let [preferred, other] = match encoding {
+        Encoding::Cbor => [encode_cbor::<W>, encode_postcard::<W>],
+        Encoding::Postcard => [encode_postcard::<W>, encode_cbor::<W>],
+    };
+    preferred(number, message, limit, frame).or_else(|error| other(number, message, limit, frame).or(Err(error)))
+}
+
+fn encode_postcard<W>(number: u64, message: &W, limit: usize, frame: &mut Vec<u8>) -> Encoded
+where
+    W: Serialize + DeserializeOwned,
+{
+    let key = frame::encode_keyed(number, message, limit, frame)?;
+    round_trip::read_back::<(u64, W)>(&frame[HEADER..])?;
+    Ok(key)
+}
+
+fn encode_cbor<W>(number: u64, message: &W, limit: usize, frame: &mut Vec<u8>) -> Encoded
+where
+    W: Serialize + DeserializeOwned,
+{
     frame::encode(number, &MARK, limit, frame)?;
-    let (start, mut encoder) = (frame.len(), Encoder::new(encoding));
+    let start = frame.len();
+    let mut encoder = Encoder::new(Encoding::Cbor);
     frame.extend_from_slice(encoder.encode(message)?);
     let length = frame.len() - HEADER;
     if length > limit {
-        // Actors bound their messages without counting names.
-        return encode(Encoding::Postcard, number, message, limit, frame).or(Err(Oversized { length, limit }.into()));
+        return Err(Oversized { length, limit }.into());
     }
     frame[..HEADER].copy_from_slice(&u32::try_from(length)?.to_be_bytes());
     let varying = encoder.varying.clone().unwrap_or_default();
     Ok((frame::key(&frame[start..], 0, varying), encoder.varying.is_some()))
 }
 
-fn decode<W: Serialize + DeserializeOwned>(frame: &[u8], has_received_cbor: &AtomicBool) -> Option<(u64, W)> {
+fn decode<W: Serialize + DeserializeOwned>(frame: &[u8]) -> Option<(u64, W)> {
     let Ok(((number, MARK), body)) = postcard::take_from_bytes(frame) else { return frame::decode(frame).ok() };
-    has_received_cbor.store(true, Relaxed);
     if let Some(embedded) = Encoding::Postcard.extract(body) {
         return Some((number, codec::decode_bounded(embedded).ok()?));
     }

@@ -25,7 +25,7 @@ use serde::de::DeserializeOwned;
 use stateright::actor::Id;
 use std::fmt::Display;
 use std::sync::atomic::Ordering::Relaxed;
-use tokio::sync::{OwnedMutexGuard, watch};
+use tokio::sync::OwnedMutexGuard;
 use tokio::time::timeout;
 
 /// A connection whose other side is a peer.
@@ -36,10 +36,6 @@ pub(super) struct Connection {
     /// The lock for receiving the peer's messages. An accepted connection holds it from the start. A dialed one must
     /// wait for it, if it receives messages at all.
     pub(super) turn: Option<OwnedMutexGuard<()>>,
-    /// Whether the peer knows [control frames](super::control). On an accepted connection, its first frame shows that.
-    pub(super) knows_control: Option<bool>,
-    /// Whether the handshake had [introductions](super::introduction).
-    pub(super) is_introduced: bool,
 }
 
 impl<W> Shared<W> {
@@ -54,29 +50,19 @@ pub(super) async fn serve<W>(shared: &Shared<W>, peer: &Peer, connection: Connec
 where
     W: DeserializeOwned + Send,
 {
-    let Connection { stream, incarnation, turn, knows_control, is_introduced } = connection;
+    let Connection { stream, incarnation, turn } = connection;
     let (node, id, dialled) = (shared.identity.number(), number(peer.id), turn.is_none());
     tracing::info!(node, peer = id, incarnation = incarnation.to_bits(), %place, dialled, "connected");
-    if let Some(host) = shared.host() {
-        if !is_introduced {
-            host.on_missing_introduction(peer.id);
-        }
-        host.on_connection(peer.id);
-    }
     let is_common = dialled == shared.leads(peer.id);
     let _common = is_common.then(|| Counted::new(&peer.common));
     let (reader, mut writer) = stream.halves();
-    let knows_control = watch::Sender::new(knows_control);
     let outward = async {
         if is_common || dialled {
             let names_store = shared.both_have_stores(incarnation);
-            if dialled
-                && *knows_control.borrow() == Some(true)
-                && let Err(ended) = send::announce(&mut writer, shared.settings.write_timeout).await
-            {
+            if dialled && let Err(ended) = send::announce(&mut writer, shared.settings.write_timeout).await {
                 return ended;
             }
-            write_messages(shared, peer, writer, (is_common, names_store), knows_control.subscribe()).await
+            write_messages(shared, peer, writer, (is_common, names_store)).await
         } else {
             send::signs(&shared.settings, writer.waiting()).await
         }
@@ -93,7 +79,7 @@ where
                 },
             };
             let _heard = Holds::new(&peer.line.heard);
-            receive::messages(shared, peer, incarnation, reader, &knows_control).await
+            receive::messages(shared, peer, incarnation, reader, !dialled).await
         } else {
             receive::signs(&shared.settings, reader).await
         }
@@ -116,7 +102,6 @@ async fn write_messages<W>(
     peer: &Peer,
     writer: Writer,
     (is_common, names_store): (bool, bool),
-    mut knows_control: watch::Receiver<Option<bool>>,
 ) -> Ended {
     let gives_way = async {
         match is_common {
@@ -141,13 +126,7 @@ async fn write_messages<W>(
     }
     let connected = Holds::new(&peer.line.connected);
     let known = shared.known.as_ref().filter(|_| names_store);
-    let carries = async {
-        match knows_control.wait_for(Option::is_some).await.is_ok_and(|knows| *knows == Some(true)) {
-            true if is_common => Carries::Everything,
-            true => Carries::Fragments,
-            false => Carries::Nothing,
-        }
-    };
+    let carries = if is_common { Carries::Everything } else { Carries::Fragments };
     if let Some(ended) = send::messages(&shared.settings, (peer, known), writer, carries, gives_way).await {
         return ended;
     }

@@ -1,9 +1,8 @@
 //! Control frames: fragments of large messages, and confirmations of handled messages.
 //!
 //! A control frame starts with a zero encoded in two bytes, an encoding that no sequence number uses. Its third byte is
-//! its kind. Earlier releases close the connection on such a frame, so it is sent only to a peer that has signaled
-//! support. The accepting node signals it in its [handshake](super::handshake), and the dialing node then starts with a
-//! control frame.
+//! its kind. The accepting node signals support for them in its [handshake](super::handshake), and the dialing node
+//! then starts with one. A peer that does neither runs a release that is too old, and is refused.
 
 use super::Settings;
 use super::frame::CHUNK;

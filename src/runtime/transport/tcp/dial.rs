@@ -139,19 +139,16 @@ async fn greet<W>(shared: &Shared<W>, peer: &Peer, stream: TcpStream) -> Result<
     stream.set_nodelay(true)?;
     let mut channel = shared.protection.connect(stream, &shared.identity, peer.id).await?;
     let opening = Opening::Peer { greeting: shared.greeting(peer.id), incarnation: shared.incarnation() };
-    let Welcome { incarnation, knows_control, is_introduced } =
+    let Welcome { incarnation, is_introduced } =
         handshake::open(&mut channel.stream, &shared.identity.cluster, opening, peer.id, shared.host()).await?;
+    if !is_introduced {
+        shared.check_hostless(peer.id)?;
+    }
     shared.check_store(peer.id, incarnation).await?;
     // This comes first, because an old copy may have a low incarnation, and must learn why it is rejected.
     shared.compare(&mut channel.stream, peer, incarnation).await?;
     if !peer.is_current(incarnation) {
         return Err(Failure::Refused(Refusal::Incarnation));
     }
-    Ok(Connection {
-        stream: channel.stream,
-        incarnation,
-        turn: None,
-        knows_control: Some(knows_control),
-        is_introduced,
-    })
+    Ok(Connection { stream: channel.stream, incarnation, turn: None })
 }

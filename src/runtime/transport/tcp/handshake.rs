@@ -66,8 +66,6 @@ impl std::fmt::Display for Failure {
 /// What the accepting node has said about itself.
 pub(super) struct Welcome {
     pub incarnation: Incarnation,
-    /// Whether it supports [control frames](super::control).
-    pub knows_control: bool,
     /// Whether the nodes have exchanged introductions.
     pub is_introduced: bool,
 }
@@ -110,7 +108,8 @@ where
     match answer {
         Answer::Welcome { cluster, .. } if cluster != own_cluster => Err(Failure::Refused(Refusal::Cluster)),
         Answer::Welcome { node, .. } if node != number(peer) => Err(Failure::Refused(Refusal::Node)),
-        Answer::Welcome { incarnation, knows_control, .. } => Ok(Welcome { incarnation, knows_control, is_introduced }),
+        Answer::Welcome { knows_control: false, .. } => Err(Failure::Refused(Refusal::Version)),
+        Answer::Welcome { incarnation, .. } => Ok(Welcome { incarnation, is_introduced }),
         Answer::Refused(why) => Err(Failure::RefusedByPeer(why)),
         Answer::Connected => Err(Failure::Connected),
         Answer::Mistaken { node } => Err(Failure::Mistaken { node }),

@@ -1,9 +1,9 @@
 //! Introductions, by which two [hosted](crate::runtime::host) nodes check that they belong to the same cluster before
 //! either records anything about the other.
 //!
-//! The dialing node offers one in its [handshake](super::handshake), in a way that earlier releases ignore. If the
+//! The dialing node offers one in its [handshake](super::handshake), which a node without a host ignores. If the
 //! accepting node takes the offer, each sends its introduction as a length (four bytes, big-endian) and bytes, and the
-//! handshake continues. An introduction also announces the [features](crate::runtime::host::Feature) of its sender.
+//! handshake continues. An introduction also announces the [features](crate::runtime::host::Announcement) of its sender.
 
 use super::handshake::{self, Failure};
 use super::wire::Answer;
@@ -26,8 +26,8 @@ pub(in crate::runtime) trait Introductions: Debug + Send + Sync + 'static {
     /// Returns whether the node with this introduction belongs to the cluster.
     fn accepts(&self, peer: Id, introduction: &[u8]) -> bool;
 
-    /// Notes that `peer` has connected without an introduction, as the earliest releases and nodes without a host do.
-    fn on_missing_introduction(&self, peer: Id);
+    /// Returns whether `peer` may be a node without a host. Otherwise its release is too old to send an introduction.
+    fn accepts_without_introduction(&self, peer: Id) -> bool;
 
     /// Notes that this node has dialed `peer`, and has accepted its introduction.
     fn reached(&self, peer: Id);
@@ -48,13 +48,11 @@ pub(in crate::runtime) trait Introductions: Debug + Send + Sync + 'static {
     fn believes_refusal(&self, peer: Id) -> bool;
 
     /// Returns whether this node may have just replaced one that the caller knew, even if the caller seems to belong to
-    /// another cluster. Earlier releases send no introduction.
+    /// another cluster. A node without a host sends no introduction.
     fn may_have_replaced(&self, peer: Id, introduction: Option<&[u8]>) -> bool;
 
-    /// Notes a connection, also to an earlier release that sends neither an introduction nor a storage ID.
-    fn on_connection(&self, peer: Id);
-
-    fn encoding_for(&self, peer: Id) -> Encoding;
+    /// Returns the encoding in which this node writes the application's values.
+    fn encoding(&self) -> Encoding;
 
     /// Returns whether this node has yet to take its first step.
     fn is_waiting(&self) -> bool;

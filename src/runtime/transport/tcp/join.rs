@@ -1,7 +1,7 @@
 //! Requests from a node that has no ID yet. A connection carries one request and its response, which the hosts encode.
 //!
-//! The caller sends [`Opening::Join`], which earlier releases reject. With TLS, both sides must have a certificate that
-//! is valid for every ID. They prove that for the highest one.
+//! The caller sends [`Opening::Join`]. With TLS, both sides must have a certificate that is valid for every ID. They
+//! prove that for the highest one.
 
 use super::channel::{Proof, Stream};
 use super::handshake::{self, Failure};
@@ -17,7 +17,7 @@ use tokio::time::timeout;
 /// The maximum size of a request, in bytes.
 const LIMIT: usize = 64 << 10;
 
-/// The maximum size of a response, which may describe the application. Earlier releases accept only `LIMIT`.
+/// The maximum size of a response, which may describe the application.
 const RESPONSE_LIMIT: usize = 8 << 20;
 
 const HIGHEST_ID: usize = ProcessSet::LIMIT - 1;

@@ -98,7 +98,7 @@ async fn meet<W>(shared: &Shared<W>, stream: TcpStream) -> Result<Met, Failure> 
     match recognise(shared, &mut stream, &proof).await {
         Ok(Caller::Answered) => Err(Failure::Connected),
         Ok(Caller::Gossip(id)) => gossip::answer(shared, &mut stream, id).await.and(Err(Failure::Connected)),
-        Ok(Caller::Peer(Known { peer, incarnation, is_introduced, turn, end })) => {
+        Ok(Caller::Peer(Known { peer, incarnation, turn, end })) => {
             let welcome = Answer::Welcome {
                 cluster: shared.identity.cluster.clone(),
                 node: shared.identity.number(),
@@ -107,7 +107,7 @@ async fn meet<W>(shared: &Shared<W>, stream: TcpStream) -> Result<Met, Failure> 
             };
             handshake::answer(&mut stream, welcome).await?;
             shared.compare(&mut stream, &peer, incarnation).await?;
-            let connection = Connection { stream, incarnation, turn: Some(turn), knows_control: None, is_introduced };
+            let connection = Connection { stream, incarnation, turn: Some(turn) };
             Ok(Met { connection, peer, end })
         }
         Err(failure) => {
@@ -131,7 +131,6 @@ enum Caller {
 struct Known {
     peer: Arc<Peer>,
     incarnation: Incarnation,
-    is_introduced: bool,
     turn: OwnedMutexGuard<()>,
     end: CancellationToken,
 }
@@ -143,6 +142,9 @@ async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &
             let id = authenticate(shared, proof, &greeting)?;
             shared.check_origin(id, greeting.origin)?;
             check_cluster(shared, stream, id, &greeting).await?;
+            if !greeting.offers_introduction {
+                shared.check_hostless(id)?;
+            }
             accept_peer(shared, id, &greeting, incarnation).await.map(Caller::Peer)
         }
         // A node asks before it opens its storage, so it need not know its origin.
@@ -179,7 +181,7 @@ async fn accept_peer<W>(
         () = peer.has_common(true), if shared.leads(id) => return Err(Failure::Connected),
         turn = peer.turn.clone().lock_owned() => turn,
     };
-    Ok(Known { peer, incarnation, is_introduced: greeting.offers_introduction, turn, end })
+    Ok(Known { peer, incarnation, turn, end })
 }
 
 /// Returns `Ok` if the caller may go on to gossip. The failure is the answer to its query.

@@ -18,9 +18,6 @@
 //! Algorithms therefore need no backoff of their own for a slow link or peer, and retransmit at their usual rate after
 //! a loss.
 //!
-//! **Earlier releases** neither reassemble fragments nor confirm what they have handled. A message to such a peer is
-//! dropped if it exceeds `frame_limit`, and a retransmission is dropped only while the original is queued.
-//!
 //! **Rejected connections** are counted in [`Counters`]. A connection is rejected if the remote side belongs to another
 //! cluster, uses another protocol, expects another node, is not a peer, is a stale incarnation, stays silent, or sends
 //! data that cannot be decoded. A connection uses no more memory than the largest message. There are at most

@@ -4,6 +4,7 @@ use super::frame::{self, HEADER};
 use super::in_flight::Repeats;
 use super::peers::{Peer, Shared};
 use super::{dial, handshake};
+use crate::runtime::Encoding;
 use crate::runtime::env::invariant;
 use crate::runtime::transport::counters::worth_telling;
 use crate::runtime::transport::{Addresses, Outbox};
@@ -70,7 +71,9 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> TcpOutbox<W> {
         let (limit, frame) = (settings.message_limit(), &mut self.frame);
         let encoded = match &self.shared.codec {
             Some(codec) => {
-                codec.encode(self.shared.host().map(|host| host.encoding_for(to)), number, &message, limit, frame)
+                // A client has no host, and no directory that could be in postcard.
+                let encoding = self.shared.host().map_or(Encoding::Cbor, |host| host.encoding());
+                (codec.encode)(encoding, number, &message, limit, frame)
             }
             None => frame::encode_keyed(number, &message, limit, frame),
         };

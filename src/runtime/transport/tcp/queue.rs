@@ -20,7 +20,7 @@ use super::frame::{CHUNK, HEADER};
 use super::in_flight::{BACKLOG, InFlight, Key, Repeats, Sent};
 use crate::runtime::env::net::OwnedWriteHalf;
 use crate::runtime::env::{Tunable, invariant};
-use crate::runtime::transport::counters::{Line, worth_telling};
+use crate::runtime::transport::counters::Line;
 use std::collections::VecDeque;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -50,11 +50,9 @@ pub(super) struct Queue {
 /// What the present connection can carry besides messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Carries {
-    /// There is no connection, or the peer has not sent its first frame yet.
+    /// There is no connection.
     #[default]
     Unknown,
-    /// Nothing: the peer is of an earlier release.
-    Nothing,
     /// Fragments. No confirmation can come back.
     Fragments,
     /// Fragments and confirmations.
@@ -166,7 +164,6 @@ impl Queue {
             dropped += 1;
         }
         self.line.dropped_oldest.fetch_add(dropped as u64, Relaxed);
-        waiting.drop_unsendable(&self.line);
         self.count(&waiting);
         dropped
     }
@@ -214,7 +211,6 @@ impl Queue {
         if !waiting.is_confirmed() {
             waiting.flight.settle(u64::MAX);
         }
-        waiting.drop_unsendable(&self.line);
         self.count(&waiting);
     }
 
@@ -402,23 +398,6 @@ impl Waiting {
         }
     }
 
-    /// Drops the large messages if the peer cannot reassemble them.
-    fn drop_unsendable(&mut self, line: &Line) {
-        while self.carries == Carries::Nothing
-            && let Some(large) = self.large.front()
-        {
-            let (bytes, times) = (large.frame.len() - HEADER, line.dropped_unsendable.fetch_add(1, Relaxed) + 1);
-            if worth_telling(times) {
-                tracing::error!(
-                    times,
-                    "message dropped: its {bytes} bytes exceed frame_limit, and the peer's release cannot reassemble \
-                     fragments; upgrade the peer"
-                );
-            }
-            self.drop_large(0);
-        }
-    }
-
     /// Writes as much as the operating system accepts without blocking, if the connection is lent.
     fn hand_over(&mut self, line: &Line) {
         while self.cut.is_none()
@@ -510,7 +489,7 @@ mod tests {
         assert_eq!([large(1), large(1), large(2)], [0; 3]);
         push(&queue, b"cd");
         assert_eq!(taken(&queue), (1, b"ab".to_vec()));
-        assert_eq!(taken(&queue), (0, Vec::new()), "it is not known whether the peer reassembles");
+        assert_eq!(taken(&queue), (0, Vec::new()), "fragments wait for a connection");
         queue.open(Carries::Fragments);
         let is_next = |control| Control::read(&taken(&queue).1[HEADER..]) == Some(control);
         assert!(is_next(Control::Part(&[1; 17])));

@@ -14,24 +14,23 @@ use serde::de::DeserializeOwned;
 use std::pin::pin;
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::io::{AsyncRead, AsyncReadExt};
-use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
 /// Passes messages to the node. Reads only when all earlier messages are in the inbox, and less than `queue_bytes` of
-/// them are unhandled. The first frame shows whether the peer `knows_control`, if the handshake has not.
+/// them are unhandled. A peer that `has_dialed` must begin with a control frame.
 pub(super) async fn messages<W: DeserializeOwned + Send>(
     shared: &Shared<W>,
     peer: &Peer,
     incarnation: Incarnation,
     mut reader: impl AsyncRead + Unpin,
-    knows_control: &watch::Sender<Option<bool>>,
+    has_dialed: bool,
 ) -> Ended {
     let store = incarnation.store();
     let is_latest = move || *peer.latest.borrow() <= incarnation;
     let incarnation = incarnation.number();
     let mut frames = Frames::new(shared.settings.frame_limit.max(control::LIMIT_MIN));
     let mut fragments = Vec::new();
-    let mut is_first = knows_control.borrow().is_none();
+    let mut expects_control = has_dialed;
     let silence = shared.settings.idle_timeout;
     let mut idle_timeout = pin!(sleep(silence));
     let mark = |mark| {
@@ -47,8 +46,8 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
                 Err(_) => return refuse_frame(Refusal::Oversized),
             };
             let control = Control::read(frame);
-            if std::mem::take(&mut is_first) {
-                knows_control.send_replace(Some(control.is_some()));
+            if std::mem::take(&mut expects_control) && control.is_none() {
+                return refuse_frame(Refusal::Version);
             }
             let whole;
             let frame = match control {
@@ -77,7 +76,7 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
             if frame.is_empty() || shared.known.as_ref().is_some_and(|known| known.takes_news(peer.id, store, frame)) {
                 continue;
             }
-            let decoded = shared.codec.as_ref().map_or_else(|| frame::decode(frame).ok(), |it| it.decode(frame));
+            let decoded = shared.codec.as_ref().map_or_else(|| frame::decode(frame).ok(), |it| (it.decode)(frame));
             let Some((number, message)) = decoded else { return refuse_frame(Refusal::Malformed) };
             let bytes = HEADER + frame.len();
             let place = match shared.inbox.try_reserve() {

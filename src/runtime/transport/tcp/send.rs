@@ -38,11 +38,11 @@ pub(super) async fn messages(
     settings: &Settings,
     (peer, known): (&Peer, Option<&Known>),
     mut writer: Writer,
-    carries: impl Future<Output = Carries>,
+    carries: Carries,
     gives_way: impl Future<Output = ()>,
 ) -> Option<Ended> {
     let mut flight = Flight { peer, messages: 0, is_broken: true };
-    let (mut carries, mut is_open) = (pin!(carries), false);
+    peer.queue.open(carries);
     let mut gives_way = pin!(gives_way);
     let mut beat = beat(settings);
     let mut buffer = Vec::with_capacity(CHUNK);
@@ -54,11 +54,6 @@ pub(super) async fn messages(
             biased;
             () = &mut gives_way => {
                 is_last = true;
-                Vec::new()
-            }
-            carries = &mut carries, if !is_open => {
-                is_open = true;
-                peer.queue.open(carries);
                 Vec::new()
             }
             () = peer.queue.ready() => Vec::new(),
@@ -95,7 +90,7 @@ pub(super) async fn messages(
     }
 }
 
-/// Shows the accepting node that this one knows control frames too.
+/// Sends the control frame with which a dialing node must begin.
 pub(super) async fn announce(writer: &mut Writer, write_timeout: Duration) -> Result<(), Ended> {
     let mut frame = Vec::new();
     Control::Query(0).write(&mut frame);

@@ -120,7 +120,7 @@ impl Known {
             && !self.host.as_ref().is_some_and(|host| host.is_replacement())
     }
 
-    /// Returns `true` unless the peer's storage ID conflicts with the recorded one. Earlier versions send none.
+    /// Returns `true` unless the peer's storage ID conflicts with the recorded one. A peer may have none.
     pub(super) fn accepts(&self, peer: Id, incarnation: Incarnation) -> bool {
         let Some(store) = self.store_in(incarnation) else { return true };
         match self.others.store_of(peer) {
@@ -149,6 +149,15 @@ impl Known {
 impl<W> Shared<W> {
     pub(super) fn host(&self) -> Option<&dyn Introductions> {
         self.known.as_ref()?.host.as_deref()
+    }
+
+    /// Fails unless this node accepts a peer that has not introduced itself.
+    pub(super) fn check_hostless(&self, peer: Id) -> Result<(), Failure> {
+        if self.host().is_none_or(|host| host.accepts_without_introduction(peer)) {
+            Ok(())
+        } else {
+            Err(Failure::Refused(Refusal::Version))
+        }
     }
 
     /// Returns this node's incarnation, with its storage ID.
@@ -256,6 +265,6 @@ mod tests {
         assert!(known.accepts(peer, incarnation(second, 3)));
         assert!(!known.accepts(peer, incarnation(first, 900)) && known.knows_another(peer, first));
         assert!(known.accepts(peer, incarnation(second, 4)) && known.accepts(Id::from(2), incarnation(first, 1)));
-        assert!(known.accepts(peer, Incarnation::new(None, 17)), "an earlier version names no store");
+        assert!(known.accepts(peer, Incarnation::new(None, 17)), "a peer need not name a store");
     }
 }

@@ -1,10 +1,10 @@
 //! The fields of a [handshake](super::handshake), and what they mean. No other file encodes or interprets them.
 //!
 //! **A new feature is announced by name in the [introduction](super::introduction), and nowhere else.** See
-//! [`Feature`](crate::runtime::host::Feature). No field may get a second meaning.
+//! [`Announcement`](crate::runtime::host::Announcement). No field may get a second meaning.
 //!
-//! Nine features are older than that rule. Each hides in a field that means something else, in a way that the releases
-//! before it tolerate or reject. Their bytes must stay, and each is decoded in one place:
+//! Nine features are older than that rule. Each hides in a field that means something else. Synod 0.1.1 speaks
+//! nothing else, and three are in stored logs, so their bytes must stay. Each is decoded in one place:
 //!
 //! | feature | is sent as | is decoded into |
 //! | --- | --- | --- |
@@ -34,10 +34,10 @@ pub(in crate::runtime) const START_TIMES: Range<u32> = 1 << 18..1 << 20;
 /// The number of low bits that hold an incarnation or a node ID. A storage ID is above them.
 const LOW_BITS: u32 = 32;
 
-/// The caller and the callee of a join. Earlier releases reject it as another node.
+/// The caller and the callee of a join.
 const NO_NODE: u64 = u64::MAX;
 
-/// The character between the cluster name and the origin. Earlier releases reject the whole as another cluster's name.
+/// The character between the cluster name and the origin.
 const BEFORE_ORIGIN: char = '\0';
 
 /// The bit that is set in every byte of an encoded number but the last.
@@ -81,7 +81,7 @@ pub(super) struct Greeting {
 
 /// One run of a node: its number, and the node's storage ID if it has one.
 ///
-/// A release without storage IDs reads the whole as one number, which is later than any that it has seen. Incarnations
+/// A node without a storage ID reads the whole as one number, which is later than any that it has seen. Incarnations
 /// are ordered in the same way, and the default is before all others.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(transparent)]
@@ -94,15 +94,14 @@ pub(super) enum Answer {
         cluster: String,
         node: u64,
         incarnation: Incarnation,
-        /// Whether the node supports [control frames](super::control).
+        /// Whether the node supports [control frames](super::control). One that does not is refused.
         #[serde(skip)]
         knows_control: bool,
     },
     Refused(Refusal),
     /// The handshake is valid, but a common connection already exists. It also accepts a query or a join.
     Connected,
-    /// The accepting node is not the expected one. Sent only to nodes that send a storage ID, because earlier versions
-    /// cannot decode it.
+    /// The accepting node is not the expected one. Sent only to nodes that send a storage ID.
     Mistaken {
         node: u64,
     },
@@ -225,8 +224,7 @@ const HELLO_NAME: usize = 0;
 /// The offset of the cluster name's length in a welcome, after the index of the variant.
 const WELCOME_NAME: usize = 1;
 
-/// Adds a redundant byte to the length at `start`. Earlier releases decode the same length, whereas they would reject
-/// any other extension.
+/// Adds a redundant byte to the length at `start`. It decodes as the same length.
 fn padded(mut message: Vec<u8>, start: usize) -> Vec<u8> {
     let end = end_of_length(&message, start);
     message[end] |= CONTINUES;

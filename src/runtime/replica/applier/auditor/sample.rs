@@ -1,7 +1,7 @@
 //! The digests of a state, as replicas exchange them.
 
 use crate::runtime::codec::Digest;
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 
 /// A random number that changes when the state is loaded or replaced, and the last sample since.
 pub(super) type Publication = (u32, Option<Sample>);
@@ -16,11 +16,8 @@ pub(in crate::runtime::replica::applier) struct Sample {
     pub is_on_trial: bool,
     /// See [`Digest::content`].
     pub content: u64,
-    /// Earlier releases send a hash of the order and the number of elements that it covers. They compare it only with
-    /// one that covers as many, so zeros never stop them.
-    former_order: (u64, u64),
-    /// Earlier releases do not send this, and ignore it.
-    #[serde(deserialize_with = "unless_missing")]
+    /// Always zeros. It keeps the place of the later fields, where Synod 0.1.1 reads them.
+    reserved: (u64, u64),
     details: Option<Details>,
     /// Whether another `content` on a peer proves a difference, once that is known.
     #[serde(skip)]
@@ -38,10 +35,6 @@ struct Details {
     order: Option<u32>,
 }
 
-fn unless_missing<'d, D: Deserializer<'d>>(deserializer: D) -> Result<Option<Details>, D::Error> {
-    Ok(Option::deserialize(deserializer).unwrap_or(None))
-}
-
 impl Sample {
     pub fn new(index: u64, format: u32, is_on_trial: bool, digest: Digest) -> Self {
         Sample {
@@ -49,7 +42,7 @@ impl Sample {
             format,
             is_on_trial,
             content: digest.content,
-            former_order: (0, 0),
+            reserved: (0, 0),
             details: Some(Details { application: digest.application, layout: digest.layout as u32, order: None }),
             is_reproducible: None,
             is_order_examined: false,

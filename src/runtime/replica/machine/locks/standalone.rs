@@ -1,7 +1,7 @@
 //! The machine of a cluster that has only locks.
 //!
-//! Earlier releases replicate the [`Queues`] as an ordinary state machine, and so does this one until all members can
-//! read an envelope. The first operation in an envelope continues from those queues. They are never read again.
+//! The logs and snapshots of earlier releases have the [`Queues`] as an ordinary state machine. The first operation in
+//! an envelope continues from those queues. They are never read again.
 
 use super::queues::Queues;
 use super::table::Table;

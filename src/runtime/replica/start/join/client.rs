@@ -1,6 +1,6 @@
 //! The joining replica's side of a join.
 
-use super::{Description, INVALID_REQUEST, Membership, Request};
+use super::{Description, Membership, Request};
 use crate::runtime::Config;
 use crate::runtime::env::{self, BoxFuture, Tunable};
 use crate::runtime::host::{Members, Site, Succession, blocking, knowing_peer};
@@ -178,13 +178,7 @@ async fn request(options: &Options, request: Request) -> Result<Membership, Stri
         let request = request.clone();
         let sender = sender.clone();
         env::spawn(async move {
-            let response = match exchange(&config, &contact, &request).await {
-                // An earlier release gives no description. The replica then gets a vote only if it works.
-                Err(reason) if reason.starts_with(INVALID_REQUEST) && matches!(request, Request::Describe { .. }) => {
-                    exchange(&config, &contact, &Request::Read).await
-                }
-                response => response,
-            };
+            let response = exchange(&config, &contact, &request).await;
             sender.send(response.map_err(|reason| format!("{contact}: {reason}")))
         });
     }

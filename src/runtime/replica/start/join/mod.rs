@@ -18,9 +18,6 @@ use crate::runtime::replica::members::reuse::Generations;
 use crate::runtime::replica::members::roster::Join;
 use serde::{Deserialize, Serialize};
 
-/// The beginning of the response to a request that a member cannot decode, in every release.
-const INVALID_REQUEST: &str = "invalid request";
-
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(untagged)]
 enum Request {
@@ -28,12 +25,11 @@ enum Request {
     Join {
         #[serde(flatten)]
         join: Join,
-        /// Whether the replica can take the ID of a removed one, and reads [`Membership::refusal`].
+        /// It is missing only in the request of a release before 0.1.1, which is refused.
         #[serde(default)]
         reuses_ids: bool,
     },
-    /// Like `Read`, and also asks for the [`Description`]. Earlier releases refuse it, and could not receive a large
-    /// one.
+    /// Like `Read`, and also asks for the [`Description`].
     Describe {
         describe: bool,
     },

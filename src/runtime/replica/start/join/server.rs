@@ -1,9 +1,9 @@
 //! The member's side of a join.
 
-use super::{Description, INVALID_REQUEST, Membership, Request};
+use super::{Description, Membership, Request};
 use crate::quorum::ProcessSet;
 use crate::runtime::env::{BoxFuture, Tunable};
-use crate::runtime::host::{Feature, blocking};
+use crate::runtime::host::blocking;
 use crate::runtime::replica::calls::handle::{Inputs, Replica};
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::command::Command;
@@ -11,7 +11,7 @@ use crate::runtime::replica::members::reuse::Reuse;
 use crate::runtime::replica::members::roster::{Join, Role};
 use crate::runtime::replica::shared::Shared;
 use crate::runtime::replica::shared::call::{Action, Task};
-use crate::runtime::replica::versions::program::{PROGRAM, Program};
+use crate::runtime::transport::counters::Refusal;
 use crate::runtime::transport::tcp::{JoinHandler, PeerRegistry};
 use std::fmt;
 use std::marker::PhantomData;
@@ -34,7 +34,7 @@ impl<O: Send + 'static> JoinHandler for Server<O> {
         let parts = self.0.upgrade().zip(self.1.upgrade());
         let response = async move {
             let (inputs, shared) = parts.ok_or("the replica is stopping")?;
-            let request = serde_json::from_slice(&request).map_err(|error| format!("{INVALID_REQUEST}: {error}"))?;
+            let request = serde_json::from_slice(&request).map_err(|error| format!("invalid request: {error}"))?;
             let replica = Replica { inputs, shared, command: PhantomData };
             let response = timeout(TIMEOUT.get(), serve(&replica, request)).await;
             response.unwrap_or_else(|_| Err(replica.shared.unavailable())).map_err(|error| error.to_string())
@@ -52,11 +52,13 @@ async fn serve<O>(replica: &Replica<(), O>, request: Request) -> Result<Membersh
     let mut description = None;
     match request {
         Request::Read => {}
-        Request::Join { join, reuses_ids } => {
+        // The join would evict a member for a replica that no peer accepts.
+        Request::Join { reuses_ids: false, .. } => return Err(Error::Invalid(Refusal::OLD_RELEASE.into())),
+        Request::Join { join, .. } => {
             objection(replica, &join).map(Error::Invalid).map_or(Ok(()), Err)?;
-            match command_for(shared, join, reuses_ids) {
+            match command_for(shared, join) {
                 Ok(command) => _ = replica.call(Action::Propose(command)).await?,
-                Err(Error::Invalid(reason)) if reuses_ids => {
+                Err(Error::Invalid(reason)) => {
                     return Ok(Membership { refusal: Some(reason), ..membership(shared) });
                 }
                 Err(error) => return Err(error),
@@ -71,29 +73,20 @@ async fn serve<O>(replica: &Replica<(), O>, request: Request) -> Result<Membersh
 }
 
 /// Chooses the ID. The error is [`Error::Invalid`] if there is none until the operator acts.
-fn command_for(shared: &Shared, join: Join, reuses_ids: bool) -> Result<Command, Error> {
+fn command_for(shared: &Shared, join: Join) -> Result<Command, Error> {
     let view = shared.view.borrow().clone();
     // The ID must be free in the version that the join names, even if the command then has no effect.
     if join.version != view.roster.version {
         return Err(Error::Unavailable("the members have changed meanwhile".into()));
     }
     let next = view.roster.next_id();
-    let may_reuse = reuses_ids && shared.members.has_started(Feature::Reuse);
     let free = view.roster.free_ids(view.configuration).first().copied();
     let limit = ProcessSet::LIMIT;
-    match free.filter(|_| may_reuse && next >= UNUSED_FIRST.get() && !view.is_changing) {
+    match free.filter(|_| next >= UNUSED_FIRST.get() && !view.is_changing) {
         Some(id) => Ok(Command::Reuse(Box::new(Reuse::Join { id, join }))),
         None if next < limit => Ok(Command::Join(Box::new(join))),
         None if view.roster.members().len() == limit => Err(Error::Invalid(format!(
             "it has {limit} members, which is the limit, and even a replacement needs a free ID; remove a member first"
-        ))),
-        None if !reuses_ids => Err(Error::Invalid(format!(
-            "all {limit} IDs were used, and this replica's release of Synod cannot reuse one; upgrade it"
-        ))),
-        None if !may_reuse => Err(Error::Invalid(format!(
-            "all {limit} IDs were used, and the replicas {:?} run a release of Synod that cannot reuse them; upgrade \
-             or remove those",
-            shared.members.members_without(Feature::Reuse)
         ))),
         None => Err(Error::Unavailable("no ID is free until a change of the members is complete".into())),
     }
@@ -101,15 +94,11 @@ fn command_for(shared: &Shared, join: Join, reuses_ids: bool) -> Result<Command,
 
 fn objection<O>(replica: &Replica<(), O>, join: &Join) -> Option<String> {
     let shared = &replica.shared;
-    let (programs, reachable) = (shared.members.of_peers::<Program>(PROGRAM), shared.reachable());
-    let is_older = |id: &usize| *id != shared.id && !programs.get(id).is_some_and(|program| program.assigns_ids);
-    let mut running = reachable.iter().map(usize::from);
+    let reachable = shared.reachable();
     if join.replaces != membership(shared).id_at(&join.address) {
         Some("the members have changed meanwhile".into())
     } else if let Some(id) = join.replaces.filter(|id| reachable.contains((*id).into())) {
         Some(format!("replica {id} is running at {}", join.address))
-    } else if let Some(id) = running.find(is_older) {
-        Some(format!("replica {id} runs a release of Synod that cannot assign IDs; upgrade it"))
     } else {
         replica.objection(join.replaces.unwrap_or(usize::MAX), &Role::Voter(join.address.clone()))
     }
