@@ -1,6 +1,6 @@
 //! An application's own types, and the encoding of its cluster.
 
-use crate::cluster::{Cluster, free_address, push, simulated, until_some};
+use crate::cluster::{Cluster, free_address, push, simulated};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::HashMap;
@@ -119,9 +119,13 @@ async fn new_members_adopt_postcard_and_a_rolling_restart_converts_the_cluster()
         tokio::time::sleep(Duration::from_secs(3)).await;
         cluster.replicas.values().map(|replica| replica.status().borrow().encoding.unwrap()).collect()
     }
+    // The snapshot has a part with the number 1, after its length.
     let is_postcard = |cluster: &Cluster, id| {
-        String::from_utf8_lossy(&std::fs::read(cluster.path(id).join("replica.state")).unwrap())
-            .contains("\"format\":1")
+        let file = std::fs::read(cluster.path(id).join("replica.state")).unwrap();
+        let [in_postcard, in_cbor] = [&[2, 0, 0, 0, 0xff, 1][..], &[1, 0, 0, 0, 1]];
+        let has = |part: &[u8]| file.windows(part.len()).any(|bytes| bytes == part);
+        assert!(has(in_postcard) || has(in_cbor));
+        has(in_postcard)
     };
     simulated(async move {
         let mut cluster = Cluster::new(Engine::Raft);
@@ -136,7 +140,7 @@ async fn new_members_adopt_postcard_and_a_rolling_restart_converts_the_cluster()
         cluster[3].propose_with_key("key", push(1)).await.unwrap();
 
         for id in 0..4 {
-            assert_eq!(encodings(&cluster).await, [Encoding::Postcard; 4]);
+            assert_eq!(encodings(&cluster).await[id..], [Encoding::Postcard; 4][id..]);
             cluster.stop(id).await;
             assert!(is_postcard(&cluster, id));
             cluster.replicas.insert(id, cluster.open(cluster.options(id).encoding(Encoding::Cbor)).await.unwrap());
@@ -144,8 +148,8 @@ async fn new_members_adopt_postcard_and_a_rolling_restart_converts_the_cluster()
         assert_eq!(encodings(&cluster).await, [Encoding::Cbor; 4]);
         assert_eq!(cluster[0].propose_with_key("key", push(9)).await.unwrap(), [2]);
         assert_eq!(cluster[0].propose(push(2)).await.unwrap(), [3]);
-        until_some(|| (!is_postcard(&cluster, 0)).then_some(())).await;
         cluster.stop(0).await;
+        assert!(!is_postcard(&cluster, 0));
         assert!(matches!(cluster.open(cluster.options(0).encoding(Encoding::Postcard)).await, Err(Error::Invalid(_))));
         cluster.start(0).await;
         assert_eq!(cluster.list(0).await, [0, 1, 2]);

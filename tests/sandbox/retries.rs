@@ -108,23 +108,6 @@ impl MemoryStateMachine for Next {
     }
 }
 
-/// The release before [`Jobs`], which has no time and no keys.
-#[derive(Default, Serialize, Deserialize)]
-struct Timeless(Vec<Job>);
-
-impl MemoryStateMachine for Timeless {
-    type Command = String;
-    type Output = ();
-    type Query = ();
-    type Answer = ();
-
-    fn apply(&mut self, index: u64, text: String) {
-        self.0.push(Job { index, time: UNIX_EPOCH, text });
-    }
-
-    fn query(&self, (): ()) {}
-}
-
 /// It implements `apply_with` without declaring that.
 #[derive(Serialize, Deserialize)]
 struct Undeclared;
@@ -240,14 +223,14 @@ async fn one_wrong_clock_moves_neither_the_time_nor_the_keys() {
 
 #[tokio::test(start_paused = true)]
 async fn a_restore_and_a_recovery_keep_the_keys_and_the_time_although_the_clock_is_behind() {
-    for (encoding, format) in [(Encoding::Postcard, 3), (Encoding::Cbor, 4)] {
+    for encoding in [Encoding::Postcard, Encoding::Cbor] {
         let sandbox = Sandbox::new(1);
         let directory = tempfile::tempdir().unwrap();
         let backup = directory.path().join("backup");
         let old = open(sandbox.options(0).encoding(encoding)).await;
         let job = old.propose_with_key("a", "invoice".into()).await.unwrap();
         old.backup(&backup).await.unwrap();
-        assert_eq!(format_of(&backup), format);
+        assert_eq!(format_of(&backup), 4);
         sandbox.crash(&old).await;
         sandbox.set_date(0, job.time - YEAR);
         let options = |name| Options::new(sandbox.directory(0).with_file_name(name), 0, [sandbox.address(0)]);
@@ -351,22 +334,6 @@ async fn a_retry_across_an_upgrade_gets_the_converted_output_and_is_never_applie
             assert_eq!(replica.read(()).await.unwrap().len(), 2);
         }
     }
-}
-
-#[tokio::test(start_paused = true)]
-async fn files_keep_their_earlier_format_until_a_machine_uses_the_time() {
-    let sandbox = Sandbox::new(1);
-    let directory = tempfile::tempdir().unwrap();
-    let [before, after] = ["before", "after"].map(|name| directory.path().join(name));
-    let old = Replicated::open(Timeless::default(), sandbox.options(0)).await.unwrap();
-    old.propose("plain".into()).await.unwrap();
-    old.backup(&before).await.unwrap();
-    old.shutdown().await.unwrap();
-
-    let new = open(sandbox.options(0).upgrade(Upgrade::to(1))).await;
-    assert_just_before(new.propose("timed".into()).await.unwrap().time, sandbox.date(0));
-    new.backup(&after).await.unwrap();
-    assert_eq!([before, after].map(|file| format_of(&file)), [2, 4]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,7 +1,7 @@
 //! The member record, and its file.
 //!
-//! The file is JSON. Readers ignore fields that they lack, so the server's releases can read it. The form that
-//! `Replica` wrote up to commit 28eb5bf0 is converted when it is read.
+//! The file is JSON. Readers ignore fields that they lack, so the server's releases can read it. Earlier forms are
+//! [converted](member_record) when they are read.
 //!
 //! The first field is a checksum of all later lines. Releases before 0.1.1 keep that field when they change the record,
 //! but write it after those that they know, so it counts only in the first place.
@@ -12,6 +12,7 @@ use super::founding::Founding;
 use crate::runtime::Encoding;
 use crate::runtime::codec::Format;
 use crate::runtime::env::{self, fs};
+use crate::runtime::migrate::member_record;
 use crate::runtime::store::Moment;
 use crate::runtime::store::disk::replace_file;
 use crate::runtime::transport::tcp::{START_TIMES, StoreNumber};
@@ -106,23 +107,6 @@ pub(super) struct Record {
     pub application: Map<String, Value>,
 }
 
-/// The fields that only the released form of `Replica` has.
-#[derive(Deserialize)]
-struct ReplicaFields {
-    is_admitted: bool,
-    addresses: Vec<String>,
-    /// The version of the last roster that `addresses` follows.
-    roster: u64,
-    newest: Option<ReplicaRoster>,
-}
-
-#[derive(Deserialize)]
-struct ReplicaRoster {
-    version: u64,
-    /// Each role is `"Removed"`, or an object whose one field has the address.
-    changes: BTreeMap<usize, (u64, Value)>,
-}
-
 impl Record {
     /// Creates the record of a node with new storage.
     pub fn new(stage: Stage, founders: usize, configured: &[String], changes: Changes) -> Self {
@@ -212,42 +196,19 @@ impl Record {
                 text => text?,
             };
             verify_checksum(&text)?;
-            let mut record: Record = serde_json::from_slice(&text)?;
-            record.application.remove(CHECKSUM);
+            let mut fields: Map<String, Value> = serde_json::from_slice(&text)?;
+            fields.remove(CHECKSUM);
+            member_record::convert(&mut fields)?;
+            let mut record: Record = serde_json::from_value(fields.into())?;
             if record.format != FORMAT {
                 let found = record.format;
                 let reason = format!("the file format is {found}, but this version supports only format {FORMAT}");
                 return Err(io::Error::other(reason));
             }
             record.changes = record.changes.at(record.version);
-            // An earlier release keeps the field, and admits the node by its own rule.
-            record.founding.take_if(|founding| record.stage == Stage::Admitted && !founding.is_complete);
-            if record.application.contains_key("addresses") {
-                record.convert(serde_json::from_slice(&text)?);
-            }
             Ok(Some(record))
         };
         read().map_err(|error| io::Error::new(error.kind(), format!("cannot read {}: {error}", file.display())))
-    }
-
-    fn convert(&mut self, ReplicaFields { is_admitted, addresses, roster, newest }: ReplicaFields) {
-        self.application.retain(|key, _| key == "origin");
-        self.stage = if is_admitted { Stage::Admitted } else { Stage::Waiting };
-        self.version = newest.as_ref().map_or(roster, |newest| newest.version);
-        let newest = newest.map(|newest| newest.changes).unwrap_or_default();
-        let address = |role: &Value| Some(role.as_object()?.values().next()?.as_str()?.to_string());
-        self.changes = newest.iter().map(|(id, (_, role))| (*id, address(role))).collect::<Changes>().at(self.version);
-        let replicated = self.addresses();
-        for (id, address) in addresses.into_iter().enumerate() {
-            let is_outdated = newest.get(&id).is_some_and(|(version, _)| *version > roster);
-            match (self.changes.removes(id), address.is_empty()) {
-                (true, false) => _ = self.leaving.insert(id, address),
-                (false, false) if !is_outdated && replicated.get(id) != Some(&address) => {
-                    self.edited.insert(id, address);
-                }
-                _ => {}
-            }
-        }
     }
 
     /// Replaces the file atomically and durably.

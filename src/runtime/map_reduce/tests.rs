@@ -73,7 +73,7 @@ async fn start(id: usize, port: Tcp, addresses: &[String], directory: &Path) -> 
     let owner = Owner { cluster: "test".into(), node: id.into(), algorithm: "map_reduce".into() };
     let path = directory.join(format!("store-{id}"));
     let store: Disk<_> = if path.exists() { Disk::open(path, &owner) } else { Disk::create(path, &owner) }.unwrap();
-    let node = Node::builder(options.process(id).unwrap()).id(id).addresses(addresses);
+    let node = Node::builder(options.process(id).unwrap()).id(id).addresses(addresses).replaceable();
     node.transport(port).store(store).start().await.unwrap()
 }
 

@@ -2,6 +2,7 @@
 
 mod hosted;
 
+use super::Node;
 use super::calls::Calls;
 use super::committer::Committer;
 use super::config::{Config, ConfigError};
@@ -82,8 +83,15 @@ struct Parts<A: Module> {
     remedy: Remedy,
 }
 
+impl Node {
+    /// Returns a builder for a node that runs `actor`.
+    pub fn builder<A: Module>(actor: A) -> Builder<A> {
+        Builder::new(actor)
+    }
+}
+
 impl<A: Module> Builder<A> {
-    pub(in crate::runtime) fn new(actor: A) -> Self {
+    fn new(actor: A) -> Self {
         let config = Config::new(0, [] as [String; 0]);
         let parts = Parts {
             actor,

@@ -5,6 +5,7 @@
 //! one program.
 
 pub mod disk;
+pub(in crate::runtime) mod frames;
 mod history;
 mod memory;
 

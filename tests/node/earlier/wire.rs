@@ -5,8 +5,8 @@
 
 use crate::node::soon;
 use synod::event::Module;
-use synod::runtime::transport::tcp::Tcp;
 use synod::runtime::transport::counters::Refusal;
+use synod::runtime::transport::tcp::Tcp;
 use synod::runtime::transport::{Counters, Identity, Inbound, Outbox, Transport};
 use synod::service::key_value::Replica;
 use synod::stateright::actor::Id;

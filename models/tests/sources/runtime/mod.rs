@@ -17,6 +17,7 @@ const LAYERS: &[&[&str]] = &[
     &["store"],
     &["transport"],
     &["record"],
+    &["migrate"],
     &["host"],
     // These parts of the host start, watch and copy a node, so they use its configuration, errors and handles.
     &["node", "host::site", "host::supervisor", "host::replacement"],
@@ -43,7 +44,6 @@ const LAYERS: &[&[&str]] = &[
     &["replica::start"],
     &["replica::testing"],
     &["lock"],
-    &["entry"],
     &["scenario"],
 ];
 

@@ -15,6 +15,8 @@ pub struct Faults {
     pub network_delay: Duration,
     /// The bytes that can be written before the disk is full.
     pub free_bytes: Option<usize>,
+    /// The number of writes after which the disk is full.
+    pub full_after_writes: Option<usize>,
     /// The number of writes and syncs after which the process that makes the next one is killed.
     pub crash_after_writes: Option<usize>,
     /// The number of packets after which the process is killed, as soon as it has sent one more.

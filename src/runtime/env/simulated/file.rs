@@ -32,6 +32,9 @@ impl Process {
     fn begin_change(&self, path: &Path, bytes: usize) -> io::Result<()> {
         self.survive(path)?;
         self.faults(|faults| {
+            if bytes > 0 && is_due(&mut faults.full_after_writes) {
+                faults.free_bytes = Some(0);
+            }
             if let Some(free) = faults.free_bytes.filter(|_| faults.affects(path)) {
                 faults.free_bytes = Some(free.checked_sub(bytes).ok_or(ErrorKind::StorageFull)?);
             }

@@ -5,7 +5,7 @@ use crate::runtime::Encoding;
 use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::log::transfer::{Cursor, Item};
-use crate::runtime::replica::values::encoding::{self, Blob, Chunks, Values};
+use crate::runtime::replica::values::encoding::{Blob, Chunks, Values};
 use crate::runtime::replica::values::tag::Tag;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -18,7 +18,6 @@ const IDLE: Tunable<Duration> =
 pub(super) struct Source {
     pub index: u64,
     pub version: u32,
-    pub encoding: Encoding,
     pub chunks: Chunks<'static>,
     pub commands: Values,
 }
@@ -28,7 +27,6 @@ pub(super) struct Sender {
     last: (Cursor, Item),
     requested: Instant,
     version: u32,
-    encoding: Encoding,
     /// The rest of the snapshot.
     chunks: Option<Chunks<'static>>,
     commands: Values,
@@ -40,13 +38,10 @@ pub(super) struct Sender {
 
 impl Sender {
     pub fn new(cursor: Cursor, source: Source, spool: Spool) -> Self {
-        let Source { index, version, encoding, chunks, commands } = source;
-        let begin = match Tag::new(version, encoding) {
-            Tag::PLAIN => Item::Begin(index),
-            tag => Item::BeginVersion(index, tag),
-        };
+        let Source { index, version, chunks, commands } = source;
+        let begin = Item::BeginVersion(index, Tag::new(version, Encoding::Cbor));
         let (last, requested) = ((cursor, begin), Instant::now());
-        Sender { last, requested, version, encoding, chunks: Some(chunks), commands, spool: Some(spool), sent: 0 }
+        Sender { last, requested, version, chunks: Some(chunks), commands, spool: Some(spool), sent: 0 }
     }
 
     pub fn serves(&self, cursor: Cursor) -> bool {
@@ -65,8 +60,7 @@ impl Sender {
             // The receiver needs the log to know the version of a command.
             self.spool = None;
         }
-        let Some(command) = command.clone().extract(self.encoding) else { return false };
-        let recorded = self.spool.as_mut().map_or(Ok(()), |spool| spool.push(&command, self.sent));
+        let recorded = self.spool.as_mut().map_or(Ok(()), |spool| spool.push(command, self.sent));
         recorded.inspect_err(|error| tracing::error!("snapshot transfer aborted: {error}")).is_ok()
     }
 
@@ -91,7 +85,7 @@ impl Sender {
         while self.sent < end
             && let Some(command) = self.commands.next()
         {
-            let command = Blob::from(encoding::extract(&command?, self.encoding)?);
+            let command = Blob::from(&command?[..]);
             self.sent += command.weight();
             commands.push(command);
         }

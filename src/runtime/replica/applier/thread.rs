@@ -12,7 +12,6 @@ use super::mailbox::{Mailbox, Work};
 use super::outputs::Outputs;
 use super::sender::Sender;
 use super::spool;
-use crate::runtime::Encoding;
 use crate::runtime::env::{self, Tunable, invariant, lock};
 use crate::runtime::replica::error::{Error, MachineError, catch_panic};
 use crate::runtime::replica::log::command::Logged;
@@ -23,7 +22,6 @@ use crate::runtime::replica::shared::call::{Action, Call, Committed, Export, Inp
 use crate::runtime::replica::storage::NoSpace;
 use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::values::encoding::{Chunks, Unencodable};
-use crate::runtime::replica::values::layout::Layout;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::iter;
@@ -233,8 +231,8 @@ impl<A: Application> Thread<A> {
                 return Ok(());
             }
             export.time.store(self.time, Relaxed);
-            let layout = Layout::at(self.time, export.encoding);
-            let chunks = match self.saving(|machine| machine.snapshot(EXPORTED.get(), layout)) {
+            let encoding = self.shared.members.encoding();
+            let chunks = match self.saving(|machine| machine.snapshot(EXPORTED.get(), encoding)) {
                 Err(error) if is_harmless(&error) => Box::new(iter::once(Err(error))),
                 chunks => chunks?,
             };
@@ -292,12 +290,10 @@ impl<A: Application> Thread<A> {
         result
     }
 
-    /// Must not be called before the replica is admitted, and so knows the encoding.
+    /// A new replica learns the encoding from its peers, before it is admitted.
     fn follow_encoding(&mut self) {
-        if self.shared.members.encoding() == Encoding::Cbor
-            && let Some(journal) = self.machine.journal_mut()
-        {
-            journal.use_cbor();
+        if let Some(journal) = self.machine.journal_mut() {
+            journal.encoding = self.shared.members.encoding();
         }
     }
 

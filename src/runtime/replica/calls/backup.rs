@@ -7,7 +7,6 @@ use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::shared::call::{Action, Export, Task};
 use crate::runtime::replica::storage::state_file::{Header, Medium, Provenance, open_backup};
 use crate::runtime::replica::values::encoding;
-use crate::runtime::replica::values::layout::Layout;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -30,14 +29,13 @@ impl<C, O> Replica<C, O> {
         if fs::exists(&file) {
             return Err(failed(&"it already exists; choose another name"));
         }
-        let (encoding, (has_begun, chunk)) = (self.shared.members.encoding(), Default::default());
-        let export = Arc::new(Export { encoding, has_begun, time: 0.into(), chunk });
+        let export = Arc::new(Export::default());
         let (index, _) = self.call(Action::Read(Task::Export(export.clone()))).await?;
         let (version, types) = self.shared.formats.last_key_value().expect("a program has a format");
         let (id, log_index) = (env::random(), lock(&self.shared.figures).last_log_index);
         let time = export.time.load(Relaxed);
         let provenance = Provenance { id, log_index, types: types.clone(), time: (time > 0).then_some(time) };
-        let header = Header::with_layout(*version, Layout::at(time, encoding), index, Some(provenance));
+        let header = Header::new(*version, index, Some(provenance));
         let ((chunks, mut received), medium) = (mpsc::channel(2), Medium(file.clone()));
         let writer = spawn_blocking(move || {
             let next = || blocking_recv(&mut received).unwrap_or(Some(Err("the backup was canceled".into())));

@@ -10,7 +10,6 @@ use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::values::encoding::{self, Blob, Chunks, Parts};
 use crate::runtime::replica::values::envelope::Envelope;
-use crate::runtime::replica::values::layout::Layout;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use std::any::Any;
@@ -88,7 +87,7 @@ pub(crate) trait Application: Send + 'static {
     fn state(&self) -> &dyn Any;
 
     /// Returns the state in chunks of at most `size` bytes.
-    fn snapshot(&self, size: usize, layout: Layout) -> Result<Chunks<'static>, MachineError>;
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError>;
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError>;
 }
 
@@ -151,10 +150,6 @@ pub(crate) fn restore(
         && version >= journal.version
         && (is_old || journal.is_held || index < journal.index || index == 0)
     {
-        // The journal already follows the cluster's encoding, so the values in such a stream are embedded postcard.
-        if encoding == Encoding::Cbor && journal.layout.stream() == Encoding::Postcard {
-            journal.extend();
-        }
         journal.rebase(index, version, &mut encoding::parts(chunks).map(|part| Ok(encoding.embed(part?))))?;
         return machine.load();
     }

@@ -3,11 +3,11 @@
 use super::application::{Application, Declared, Effect, Invocation, Retries};
 use super::context::Context;
 use super::output_codec::OutputCodec;
+use crate::runtime::Encoding;
 use crate::runtime::codec::Format;
 use crate::runtime::codec::{Digest, check_postcard};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{self, Chunks, Parts};
-use crate::runtime::replica::values::layout::Layout;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::any::Any;
@@ -135,12 +135,8 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
         &self.0
     }
 
-    fn snapshot(&self, size: usize, layout: Layout) -> Result<Chunks<'static>, MachineError> {
-        let chunks = encoding::chunks(self.0.snapshot()?, size, layout.values);
-        if layout.values == layout.stream() {
-            return Ok(Box::new(chunks));
-        }
-        Ok(Box::new(encoding::embed_chunks(chunks, size, layout)))
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
+        Ok(Box::new(encoding::chunks(self.0.snapshot()?, size, encoding)))
     }
 
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {

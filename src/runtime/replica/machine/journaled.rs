@@ -9,13 +9,11 @@ use super::runtime_state::RuntimeState;
 use crate::runtime::Encoding;
 use crate::runtime::codec::Format;
 use crate::runtime::codec::{Digest, Specimen};
-use crate::runtime::env::invariant;
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::storage::journal::{CHUNK, Journal, Snapshot};
 use crate::runtime::replica::storage::state_file::Medium;
 use crate::runtime::replica::values::encoding::{self, Blob, Chunks, OwnedChunks, Parts};
 use crate::runtime::replica::values::envelope::Envelope;
-use crate::runtime::replica::values::layout::Layout;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use std::any::Any;
@@ -61,17 +59,9 @@ impl<S: State> Whole<S> {
     }
 
     /// Takes a snapshot for a program of this version.
-    fn snapshot(&self, size: usize, layout: Layout, version: u32) -> Result<OwnedChunks, MachineError> {
-        let mut chunks = self.state.snapshot(size, layout.values)?;
-        if !layout.is_extended {
-            invariant!(self.runtime.time == 0, "a snapshot after the first envelope must have the runtime's state");
-            return Ok(chunks);
-        }
-        if layout.values != layout.stream() {
-            chunks = Box::new(encoding::embed_chunks(chunks, size, layout));
-        }
+    fn snapshot(&self, size: usize, encoding: Encoding, version: u32) -> Result<OwnedChunks, MachineError> {
         let own = self.runtime.parts(version).into_iter().map(Ok);
-        Ok(Box::new(encoding::rechunk(own, size, layout.stream()).chain(chunks)))
+        Ok(Box::new(encoding::rechunk(own, size).chain(self.state.snapshot(size, encoding)?)))
     }
 
     /// Applies an entry of a journal with this tag.
@@ -109,7 +99,7 @@ impl<S: State> Journaled<S> {
     /// Calls a method of the journal that may take a snapshot.
     fn with_journal<T>(&mut self, method: impl FnOnce(&mut Journal, Snapshot<'_>) -> T) -> T {
         let version = self.journal.upgrades.version();
-        method(&mut self.journal, &|layout| self.whole.snapshot(CHUNK.get(), layout, version))
+        method(&mut self.journal, &|encoding| self.whole.snapshot(CHUNK.get(), encoding, version))
     }
 
     /// The origin of a cluster must not depend on its encoding, which a joining replica does not know yet.
@@ -163,7 +153,7 @@ impl<S: State> Application for Journaled<S> {
         let stored = self.whole.state.restored(&mut encoding::parts(chunks).map(|part| upgrades.part(tag, part?)))?;
         let encoding = self.initial_encoding();
         let own = self.whole.state.snapshot(CHUNK.get(), encoding)?;
-        let current = self.whole.state.restored(&mut encoding::parts(own).map(|part| Ok(encoding.embed(part?))))?;
+        let current = self.whole.state.restored(&mut encoding::parts(own))?;
         let checksum = |state: &S| {
             let mut hasher = crc32fast::Hasher::new();
             state.hash(&mut hasher, encoding).map(|()| hasher.finalize())
@@ -218,16 +208,13 @@ impl<S: State> Application for Journaled<S> {
         self.whole.state.value()
     }
 
-    fn snapshot(&self, size: usize, layout: Layout) -> Result<Chunks<'static>, MachineError> {
-        Ok(self.whole.snapshot(size, layout, self.journal.upgrades.version())?)
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
+        Ok(self.whole.snapshot(size, encoding, self.journal.upgrades.version())?)
     }
 
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {
         self.whole = self.whole.restored(parts, &self.journal.upgrades)?;
         self.journal.restart(index, self.journal.upgrades.version());
-        if self.whole.runtime.time > 0 {
-            self.journal.extend();
-        }
         Ok(())
     }
 }

@@ -208,7 +208,14 @@ where
     }
 
     fn hash(&self, checksum: &mut crc32fast::Hasher, encoding: Encoding) -> Result<(), MachineError> {
-        self.snapshot(1 << 16, encoding)?.try_for_each(|chunk| chunk.map(|chunk| checksum.update(chunk.bytes())))
+        // The checksum is the origin of a cluster, so these bytes must be the same in every release.
+        let mut stream = Vec::new();
+        for part in self.current.parts() {
+            stream.clear();
+            encoding::append(&mut stream, &encoding.encode(&part)?)?;
+            checksum.update(&stream);
+        }
+        Ok(())
     }
 
     fn digest(&self) -> Result<Digest, MachineError> {

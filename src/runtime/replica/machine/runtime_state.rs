@@ -1,7 +1,7 @@
 //! The replicated state that the runtime keeps beside a machine in memory.
 //!
 //! Its parts precede the machine's in each snapshot, and so reach the journal, transfers and backups. Until the first
-//! envelope there are none, and earlier releases can read all of these.
+//! envelope there are none.
 
 use super::application::{Effect, Invocation};
 use super::context::Context;
@@ -102,7 +102,7 @@ impl RuntimeState {
         (self.time > 0).then(|| self.time.wrapping_add(self.keys.checksum()))
     }
 
-    /// Before the first envelope this changes nothing, so the digest matches that of an earlier release.
+    /// Before the first envelope this changes nothing.
     pub fn add_to_digest(&self, digest: &mut Digest) {
         if let Some(checksum) = self.checksum() {
             digest.insert(RUNTIME.into(), Digest::from_number(checksum));

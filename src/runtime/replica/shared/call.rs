@@ -1,6 +1,5 @@
 //! A pending call from a handle to the state machine.
 
-use crate::runtime::Encoding;
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::log::command::{Command, Logged};
 use crate::runtime::replica::log::stand_in::{Image, Updates};
@@ -59,8 +58,8 @@ pub(crate) enum Task {
 }
 
 /// A backup in progress. Each of its tasks hands over one chunk, or `None` at the end.
+#[derive(Default)]
 pub(crate) struct Export {
-    pub encoding: Encoding,
     pub has_begun: AtomicBool,
     /// The replicated time of the snapshot, once it has begun.
     pub time: AtomicU64,

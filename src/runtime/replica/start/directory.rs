@@ -17,10 +17,12 @@ use crate::runtime::replica::values::encoding::{self, Unencodable};
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::tagged::Tagged;
 use crate::runtime::replica::values::upgrade::Upgrades;
-use crate::runtime::replica::versions::program::{AWAITS_STATE, Baseline, FOUNDING_VERSION, ORIGIN, PROGRAM, Program, convert};
+use crate::runtime::replica::versions::program::{
+    AWAITS_STATE, Baseline, FOUNDING_VERSION, ORIGIN, PROGRAM, Program, convert,
+};
 use crate::runtime::store::Disk;
 use crate::runtime::store::disk::{self, Changes};
-use crate::runtime::{Encoding, Store};
+use crate::runtime::{Encoding, Store, migrate};
 use std::any::type_name;
 use std::fmt::Display;
 use std::path::Path;
@@ -209,9 +211,6 @@ impl<'s, A: Application> Start<'s, A> {
         if let Some(journal) = machine.journal_mut() {
             let may_roll_back = !is_seeded && program.has_undeclared_change();
             journal.is_held = may_roll_back || program.participant(members).is_withdrawing();
-            if is_seeded && members.wants_cbor() {
-                journal.use_cbor();
-            }
         } else if options.upgrades.converts_parts_of(program.common_version) {
             // The machine has converted its own files.
             program.previous = None;
@@ -273,10 +272,11 @@ impl<'s, A: Application> Start<'s, A> {
         if !is_unreadable {
             self.compare_initial_state(reader, has_changed_types)?;
         }
-        let Start { machine, options, state, .. } = self;
+        let Start { machine, options, members, state, .. } = self;
         if let Some(journal) = machine.journal_mut() {
             state.sync_or_rewrite().map_err(|error| Error::machine(state.named(error.into())))?;
             *journal = Journal::new(state.clone(), reader.clone(), options.limits.journal());
+            journal.encoding = members.encoding();
         }
         machine.load().map_err(Error::machine)?;
         if let Some(journal) = machine.journal_mut() {
@@ -286,6 +286,10 @@ impl<'s, A: Application> Start<'s, A> {
         // This comes last, so that a start that is refused changes nothing. The next start writes the file again.
         if is_unreadable {
             self.initial.remove().map_err(Error::store)?;
+        }
+        // The journal has measured the file as it is after this, so nothing may be appended before.
+        for file in [&self.state, &self.initial] {
+            migrate::state_file::convert(&file.0).map_err(Error::store)?;
         }
         Ok(())
     }

@@ -5,8 +5,8 @@ use crate::runtime::Encoding;
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::machine::application::Application;
 use crate::runtime::replica::storage::journal::CHUNK;
-use crate::runtime::replica::storage::state_file::{Header, Medium};
-use crate::runtime::replica::values::layout::Layout;
+use crate::runtime::replica::storage::state_file::{Header, Medium, Reader};
+use crate::runtime::replica::values::encoding;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
 
@@ -16,9 +16,15 @@ pub(super) fn matches(machine: &impl Application, file: &Medium, upgrades: &Upgr
     machine.is_initial_state(header.tag, Box::new(reader.chunks()), upgrades)
 }
 
-/// Returns the tag of the file, if it exists.
+/// Returns the version of the file and the encoding of its values, if it exists.
 pub(super) fn tag(file: &Medium) -> Result<Option<Tag>, MachineError> {
-    Ok(file.open()?.map(|(header, _)| header.tag))
+    file.open()?.map(|(header, reader)| tag_of_values(&header, reader)).transpose()
+}
+
+/// A state without parts counts as CBOR, since nothing in it can be misread.
+pub(super) fn tag_of_values(header: &Header, mut reader: Reader) -> Result<Tag, MachineError> {
+    let first = encoding::parts(reader.chunks()).next().transpose()?;
+    Ok(Tag::new(header.tag.version, Encoding::of(&first.unwrap_or_default())))
 }
 
 /// Writes the file, unless it exists and either has this version and encoding or must stay for the previous program.
@@ -31,11 +37,7 @@ pub(super) fn store<A: Application>(
     if A::IS_ON_DISK || tag(file)?.is_some_and(|stored| stored == wanted || !may_convert) {
         return Ok(());
     }
-    let write = |encoding| -> Result<(), MachineError> {
-        let header = Header::new(Tag { encoding, ..wanted }, 0, None);
-        Ok(file.replace(&header, &mut machine.snapshot(CHUNK.get(), Layout::plain(encoding))?).map(drop)?)
-    };
-    // A cluster that uses postcard starts even if postcard cannot hold its state, and then fails its snapshots.
-    write(wanted.encoding)
-        .or_else(|error| if wanted.encoding == Encoding::Cbor { Err(error) } else { write(Encoding::Cbor) })
+    let header = Header::new(wanted.version, 0, None);
+    file.replace(&header, &mut machine.snapshot(CHUNK.get(), wanted.encoding)?)?;
+    Ok(())
 }

@@ -16,7 +16,6 @@ use crate::runtime::replica::machine::application::{self, Application};
 use crate::runtime::replica::members::roster::Roster;
 use crate::runtime::replica::storage::state_file::{Header, Medium, open_backup};
 use crate::runtime::replica::storage::{INITIAL, RECORD, STATE};
-use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::versions::program::{PROGRAM, Program};
 use crate::runtime::store::disk::{Changes, owner_of};
 use crate::runtime::store::{Disk, Owner};
@@ -86,14 +85,10 @@ pub(crate) fn restore<A: Application>(
     let mut restore = || -> Result<_, MachineError> {
         let (header, backup, mut reader) = open_backup(file)?;
         let Header { index, tag, .. } = header;
-        let upgrades =
-            program.reader(Tag::new(tag.version, header.layout().values), &backup.types, &options.upgrades)?;
+        let upgrades = program.reader(tag, &backup.types, &options.upgrades)?;
         // An interrupted start may have restored it already.
         if ![0, index].contains(&machine.applied()?) {
             return Err("the state machine is not empty".into());
-        }
-        if let Some(journal) = machine.journal_mut().filter(|_| program.has_names) {
-            journal.use_cbor();
         }
         application::restore(machine, (index, tag), &upgrades, &mut reader.chunks())?;
         program.seed = Some(backup.id);

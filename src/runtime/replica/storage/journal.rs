@@ -13,15 +13,15 @@
 mod invariants;
 
 use super::NoSpace;
-use super::state_file::{Header, Medium, OVERHEAD, Reader, Rewrite, SECTOR};
+use super::state_file::{Header, Medium, Reader, Rewrite};
 use crate::runtime::Encoding;
 use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{self, Blob, OwnedChunks, Unencodable, Values};
 use crate::runtime::replica::values::envelope::Envelope;
-use crate::runtime::replica::values::layout::Layout;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
+use crate::runtime::store::frames::{OVERHEAD, SECTOR};
 use std::io::{self, ErrorKind};
 use std::iter;
 
@@ -42,7 +42,7 @@ const PACE: Tunable<u64> = Tunable::new("journal pace", 8, 2..=16);
 const STEPS: Tunable<u64> = Tunable::new("journal rewrite steps", 16, 4..=256);
 
 /// Takes a snapshot of the machine.
-pub(crate) type Snapshot<'s> = &'s dyn Fn(Layout) -> Result<OwnedChunks, MachineError>;
+pub(crate) type Snapshot<'s> = &'s dyn Fn(Encoding) -> Result<OwnedChunks, MachineError>;
 
 pub(crate) struct Journal {
     pub file: Medium,
@@ -54,7 +54,8 @@ pub(crate) struct Journal {
     /// The index of the last command.
     pub index: u64,
     pub version: u32,
-    pub layout: Layout,
+    /// The encoding of the next snapshot.
+    pub encoding: Encoding,
     /// Pins a journal that has the program's version.
     pub is_held: bool,
     /// The length of the file, and of the snapshot in it. `None` if the file must be replaced.
@@ -77,7 +78,7 @@ impl Journal {
             flushed: 0,
             index: 0,
             version: 0,
-            layout: Layout::plain(Encoding::Postcard),
+            encoding: Encoding::Cbor,
             is_held: false,
             lengths: None,
             min_growth,
@@ -114,44 +115,20 @@ impl Journal {
         apply: &mut dyn FnMut(u64, Tag, &[u8]) -> Result<(), MachineError>,
     ) -> Result<(), MachineError> {
         self.version = header.tag.version;
-        self.layout = header.layout();
         self.base = header.index;
         self.index = header.index;
-        let (snapshot, mut end) = (reader.position, reader.position);
+        let snapshot = reader.position();
+        let mut end = snapshot;
         while let Some(frame) = reader.commands()? {
-            end = reader.position;
+            end = reader.position();
             for command in split(&frame) {
                 self.index += 1;
                 apply(self.index, header.tag, &command?)?;
             }
         }
         self.flushed = self.index;
-        self.lengths = (reader.position >= end.next_multiple_of(SECTOR)).then_some((reader.position, snapshot));
+        self.lengths = (reader.position() >= end.next_multiple_of(SECTOR)).then_some((reader.position(), snapshot));
         Ok(())
-    }
-
-    /// Makes the file CBOR from the next flush on.
-    pub fn use_cbor(&mut self) {
-        self.change_layout(Layout { values: Encoding::Cbor, ..self.layout });
-    }
-
-    /// Lets the file hold the runtime's own data from the next flush on. Earlier releases then refuse it.
-    pub fn extend(&mut self) {
-        self.change_layout(Layout { is_extended: true, ..self.layout });
-    }
-
-    fn change_layout(&mut self, layout: Layout) {
-        if layout == self.layout {
-            return;
-        }
-        invariant!(layout.stream() == Encoding::Cbor, "a journal must not return to a stream of postcard");
-        for command in split(&std::mem::take(&mut self.pending)) {
-            let command = self.layout.stream().embed(command.expect("it was appended whole"));
-            encoding::append(&mut self.pending, &command).expect("a command is small");
-        }
-        self.layout = layout;
-        // The header names the layout, so the file must be replaced.
-        self.lengths = None;
     }
 
     /// Makes the next flush a snapshot in this version, of a state that is not derived from the file.
@@ -168,12 +145,6 @@ impl Journal {
         command: &[u8],
         snapshot: Snapshot<'_>,
     ) -> Result<(), MachineError> {
-        if envelope.is_none_or(Envelope::has_command) && Encoding::of(command) == Encoding::Cbor {
-            self.use_cbor();
-        }
-        if envelope.is_some() {
-            self.extend();
-        }
         if self.index == 0 && self.lengths.is_none() && !self.is_pinned() {
             // The file can then take commands even if no later state can be encoded. The next flush reports a failure.
             let _ = self.write_snapshot(snapshot);
@@ -181,7 +152,7 @@ impl Journal {
         self.index += 1;
         match envelope {
             Some(envelope) => encoding::append(&mut self.pending, &envelope.wrap(command)),
-            None => encoding::append(&mut self.pending, self.layout.stream().extract(command).unwrap_or(command)),
+            None => encoding::append(&mut self.pending, command),
         }
     }
 
@@ -230,16 +201,10 @@ impl Journal {
     /// Replaces the snapshot with one that is no earlier, and keeps the commands after it.
     pub fn rebase(&mut self, index: u64, version: u32, parts: encoding::Parts<'_>) -> Result<(), MachineError> {
         self.rewrite = None;
-        let mut parts = parts.peekable();
-        if parts.peek().is_some_and(|part| part.as_ref().is_ok_and(|part| encoding::is_of_runtime(part))) {
-            self.extend();
-        }
-        let header = Header::with_layout(version, self.layout, index, None);
-        let encoding = self.layout.stream();
+        let header = Header::new(version, index, None);
         let mut commands = self.commands_after(index)?;
-        let mut frames = encoding::frames(&mut commands, CHUNK.get(), encoding);
-        let written =
-            self.file.replace_journal(&header, &mut encoding::rechunk(parts, CHUNK.get(), encoding), &mut frames);
+        let mut frames = encoding::frames(&mut commands, CHUNK.get());
+        let written = self.file.replace_journal(&header, &mut encoding::rechunk(parts, CHUNK.get()), &mut frames);
         let length = match written {
             Ok(length) => length,
             Err(error)
@@ -270,31 +235,30 @@ impl Journal {
         if self.base == 0 && self.lengths.is_none() {
             return Ok(Box::new(iter::empty()));
         }
-        let (encoding, mut reader) = self.open()?;
+        let mut reader = self.open()?;
         let chunks = iter::from_fn(move || reader.chunks().next());
-        Ok(Box::new(encoding::parts(chunks).map(move |part| Ok(encoding.embed(part?)))))
+        Ok(Box::new(encoding::parts(chunks)))
     }
 
     /// Returns the commands after this index, in the journal's version.
     pub fn commands_after(&self, index: u64) -> Result<Values, MachineError> {
         invariant!(index >= self.base, "the commands after {index} must not be in the snapshot at {}", self.base);
-        let encoding = self.layout.stream();
-        let pending = split(&self.pending).map(move |command| Ok(encoding.embed(command?)));
+        let pending = split(&self.pending);
         if index >= self.flushed {
             return Ok(Box::new(pending.skip(usize::try_from(index - self.flushed).unwrap_or(usize::MAX))));
         }
-        let (encoding, mut reader) = self.open()?;
+        let mut reader = self.open()?;
         reader.chunks().try_for_each(|chunk| chunk.map(drop))?;
         let frames = iter::from_fn(move || reader.commands().transpose());
         let mut stored = encoding::parts(frames.map(|frame| Ok(frame?[..].into())));
-        let mut next = move || Ok(encoding.embed(stored.next().ok_or("the journal is truncated or damaged")??));
+        let mut next = move || stored.next().ok_or("the journal is truncated or damaged")?;
         (self.base..index).try_for_each(|_| next().map(drop))?;
         Ok(Box::new((index..self.flushed).map(move |_| next()).chain(pending)))
     }
 
-    fn open(&self) -> Result<(Encoding, Reader), MachineError> {
-        let (header, reader) = self.file.open()?.ok_or_else(|| self.failed(ErrorKind::NotFound.into()))?;
-        Ok((header.tag.encoding, reader))
+    fn open(&self) -> Result<Reader, MachineError> {
+        let (_, reader) = self.file.open()?.ok_or_else(|| self.failed(ErrorKind::NotFound.into()))?;
+        Ok(reader)
     }
 
     /// Returns whether the pending commands should go into a new snapshot, given the lengths of the file and its own.
@@ -318,8 +282,8 @@ impl Journal {
             Ok(rewrite)
         } else {
             self.retry_length = self.lengths.map_or(0, |(length, _)| 2 * (length + self.pending.len() as u64));
-            let header = Header::with_layout(self.version, self.layout, self.index, None);
-            Rewrite::begin(&self.file, header, snapshot(self.layout)?)
+            let header = Header::new(self.version, self.index, None);
+            Rewrite::begin(&self.file, header, snapshot(self.encoding)?)
         };
         let written = rewrite.and_then(|mut rewrite| Ok((rewrite.advance(bytes)?, rewrite)));
         let (is_complete, rewrite) = written.map_err(|error| match error.downcast::<Unencodable>() {
@@ -367,9 +331,7 @@ mod tests {
     /// The state is the list of all commands, and the snapshot has one part for each.
     fn put(journal: &mut Journal) -> Result<(), MachineError> {
         let snapshot_at = |index| {
-            move |layout: Layout| {
-                Ok(Box::new(encoding::chunks((1..=index).map(Ok::<u64, _>), 8, layout.values)) as OwnedChunks)
-            }
+            move |encoding| Ok(Box::new(encoding::chunks((1..=index).map(Ok::<u64, _>), 8, encoding)) as OwnedChunks)
         };
         journal.push(None, &encoding::encode(&(journal.index + 1), Encoding::Cbor)?, &snapshot_at(journal.index))?;
         journal.flush(&snapshot_at(journal.index))?;
@@ -389,9 +351,8 @@ mod tests {
         let flush = |commands: u64, prepare: fn(&mut Journal)| {
             let directory = tempfile::tempdir().unwrap();
             let mut journal = Journal::new(Medium(directory.path().join("state")), Upgrades::default(), 1 << 20);
-            let snapshot = |layout: Layout| {
-                Ok(Box::new(encoding::chunks(iter::once(Ok::<u64, _>(0)), 8, layout.values)) as OwnedChunks)
-            };
+            let snapshot =
+                |encoding| Ok(Box::new(encoding::chunks(iter::once(Ok::<u64, _>(0)), 8, encoding)) as OwnedChunks);
             let command = encoding::encode(&"x".repeat(1000), Encoding::Cbor).unwrap();
             journal.push(None, &command, &snapshot).unwrap();
             prepare(&mut journal);

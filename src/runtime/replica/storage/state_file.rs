@@ -1,42 +1,23 @@
 //! The file format of backups and of [journals](super::journal).
 //!
-//! A file begins with the line `synod state`, and continues with frames: a length and a CRC-32 (four bytes each,
-//! little-endian), and that many bytes. The first frame is the [`Header`] in JSON. The chunks of a snapshot follow, and
-//! an empty frame ends them. In a journal, each further frame holds commands.
-//!
-//! A power loss may destroy a whole sector that is being written. Empty frames therefore fill the last sector of each
-//! write to a journal, so that the next write touches no sector with durable data.
+//! A file consists of [frames](crate::runtime::store::frames). The chunks of a snapshot follow the [`Header`], and an
+//! empty frame ends them. In a journal, each further frame holds commands. Each value is CBOR or embedded postcard.
 
 use crate::runtime::Encoding;
 use crate::runtime::codec::Format;
 use crate::runtime::env::fs::{self, File, Mode};
 use crate::runtime::env::invariant;
+use crate::runtime::migrate;
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{Blob, OwnedChunks};
-use crate::runtime::replica::values::layout::Layout;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::store::disk::{Draft, replace_file, sync_parent};
+use crate::runtime::store::frames::{DAMAGED, FORMAT, Frames, fill_sector, write_frame, write_header};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::iter;
 use std::path::{Path, PathBuf};
-
-const MAGIC: &[u8] = b"synod state\n";
-
-/// The number of each format. A release refuses those that it lacks.
-const FORMATS: [(u32, Layout); 4] = [
-    (1, Layout::plain(Encoding::Postcard)),
-    (2, Layout::plain(Encoding::Cbor)),
-    (3, Layout { values: Encoding::Postcard, is_extended: true }),
-    (4, Layout { values: Encoding::Cbor, is_extended: true }),
-];
-
-/// The bytes of a frame before its content.
-pub(crate) const OVERHEAD: u64 = 8;
-
-/// The bytes that an interrupted write may destroy together.
-pub(crate) const SECTOR: u64 = 4096;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Header {
@@ -62,18 +43,8 @@ pub(crate) struct Provenance {
 }
 
 impl Header {
-    pub fn new(tag: Tag, index: u64, backup: Option<Provenance>) -> Self {
-        Header::with_layout(tag.version, Layout::plain(tag.encoding), index, backup)
-    }
-
-    pub fn with_layout(version: u32, layout: Layout, index: u64, backup: Option<Provenance>) -> Self {
-        let (format, _) = FORMATS.into_iter().find(|(_, known)| *known == layout).expect("each layout has a format");
-        Header { format, tag: layout.tag(version), index, backup }
-    }
-
-    pub fn layout(&self) -> Layout {
-        let extended = FORMATS.into_iter().find(|(format, layout)| *format == self.format && layout.is_extended);
-        extended.map_or(Layout::plain(self.tag.encoding), |(_, layout)| layout)
+    pub fn new(version: u32, index: u64, backup: Option<Provenance>) -> Self {
+        Header { format: FORMAT, tag: Tag::new(version, Encoding::Cbor), index, backup }
     }
 }
 
@@ -93,11 +64,6 @@ fn write(
         bytes = fill_sector(&mut to, bytes)?;
     }
     to.flush().map(|()| bytes)
-}
-
-fn write_header(to: &mut dyn Write, header: &Header) -> io::Result<u64> {
-    to.write_all(MAGIC)?;
-    Ok(MAGIC.len() as u64 + write_frame(to, &serde_json::to_vec(header)?)?)
 }
 
 /// The next file of a journal, which is written in steps.
@@ -143,78 +109,32 @@ impl Rewrite {
     }
 }
 
-/// Writes empty frames from `position` to the end of its sector or just beyond, and returns the new position.
-fn fill_sector(to: &mut dyn Write, position: u64) -> io::Result<u64> {
-    let frames = (position.next_multiple_of(SECTOR) - position).div_ceil(OVERHEAD);
-    let empty = [[0; 4], checksum([0; 4], &[])];
-    to.write_all(&empty.as_flattened().repeat(frames as usize)).map(|()| position + frames * OVERHEAD)
-}
-
-fn write_frame(to: &mut dyn Write, content: &[u8]) -> io::Result<u64> {
-    let length = u32::try_from(content.len()).map_err(io::Error::other)?.to_le_bytes();
-    to.write_all([length, checksum(length, content)].as_flattened())?;
-    to.write_all(content).map(|()| OVERHEAD + content.len() as u64)
-}
-
-/// It covers the length, so that zeros are no frame.
-fn checksum(length: [u8; 4], content: &[u8]) -> [u8; 4] {
-    let mut hasher = crc32fast::Hasher::new();
-    hasher.update(&length);
-    hasher.update(content);
-    hasher.finalize().to_le_bytes()
-}
-
-pub(crate) struct Reader {
-    from: Box<dyn Read>,
-    /// The end of the last intact frame.
-    pub position: u64,
-}
+pub(crate) struct Reader(Frames);
 
 impl Reader {
-    pub fn open(mut from: Box<dyn Read>) -> Result<(Header, Self), MachineError> {
-        let mut magic = Vec::new();
-        from.by_ref().take(MAGIC.len() as u64).read_to_end(&mut magic)?;
-        if magic != MAGIC {
-            return Err("it is not a replica's backup or state file".into());
-        }
-        let mut reader = Reader { from, position: MAGIC.len() as u64 };
-        let header: serde_json::Value = serde_json::from_slice(&reader.frame()?.ok_or(DAMAGED)?)?;
-        if FORMATS.iter().all(|(format, _)| header["format"] != *format) {
-            return Err(format!("it has format {}; use a newer version of Synod", header["format"]).into());
-        }
-        Ok((Header::deserialize(header)?, reader))
+    pub fn open(from: Box<dyn Read>) -> Result<(Header, Self), MachineError> {
+        let (header, frames) = migrate::state_file::open(from)?;
+        Ok((Header::deserialize(header)?, Reader(frames)))
+    }
+
+    /// Returns the end of the last intact frame.
+    pub fn position(&self) -> u64 {
+        self.0.position()
     }
 
     /// Returns the chunks of the snapshot.
     pub fn chunks(&mut self) -> impl Iterator<Item = Result<Blob, MachineError>> {
         let mut next = || -> Result<_, MachineError> {
-            Ok(Some(self.frame()?.ok_or(DAMAGED)?).filter(|chunk| !chunk.is_empty()).map(|chunk| chunk[..].into()))
+            Ok(Some(self.0.read()?.ok_or(DAMAGED)?).filter(|chunk| !chunk.is_empty()).map(|chunk| chunk[..].into()))
         };
         iter::from_fn(move || next().transpose()).fuse()
     }
 
     /// Returns the next frame of a journal that is not empty.
     pub fn commands(&mut self) -> io::Result<Option<Vec<u8>>> {
-        iter::from_fn(|| self.frame().transpose()).find(|frame| !frame.as_ref().is_ok_and(Vec::is_empty)).transpose()
-    }
-
-    /// Returns the next frame, or `None` if it is missing, incomplete or damaged.
-    fn frame(&mut self) -> io::Result<Option<Vec<u8>>> {
-        let (mut head, mut content) = ([[0; 4]; 2], Vec::new());
-        match self.from.read_exact(head.as_flattened_mut()) {
-            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Ok(None),
-            read => read?,
-        }
-        self.from.by_ref().take(u32::from_le_bytes(head[0]).into()).read_to_end(&mut content)?;
-        if checksum(head[0], &content) != head[1] {
-            return Ok(None);
-        }
-        self.position += OVERHEAD + content.len() as u64;
-        Ok(Some(content))
+        iter::from_fn(|| self.0.read().transpose()).find(|frame| !frame.as_ref().is_ok_and(Vec::is_empty)).transpose()
     }
 }
-
-const DAMAGED: &str = "it is truncated or damaged";
 
 /// The path of a file in this format.
 #[derive(Clone, Debug, Default)]

@@ -25,7 +25,6 @@ use crate::runtime::replica::storage::state_file::{Header, Medium};
 use crate::runtime::replica::values::command_type::CommandType;
 use crate::runtime::replica::values::encoding::{self, Chunks, OwnedChunks, Parts};
 use crate::runtime::replica::values::envelope::Envelope;
-use crate::runtime::replica::values::layout::Layout;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
@@ -225,8 +224,7 @@ impl<A: Application> Observed<A> {
     fn state_digest(&self) -> Result<u64, MachineError> {
         let mut digest = self.machine.runtime().and_then(RuntimeState::checksum).unwrap_or(0);
         let mut bytes = 0;
-        for part in encoding::parts(self.machine.snapshot(CHUNK, Layout { values: Encoding::Cbor, is_extended: true })?)
-        {
+        for part in encoding::parts(self.machine.snapshot(CHUNK, Encoding::Cbor)?) {
             let part = part?;
             // The stored outputs in the runtime's parts may differ.
             if !encoding::is_of_runtime(&part) {
@@ -327,9 +325,8 @@ impl<A: Application> Application for Observed<A> {
         self.machine.flush()?;
         if A::IS_ON_DISK {
             let version = if self.upgrades.converts_parts_of(0) { self.upgrades.version() } else { 0 };
-            let header = Header::new(Tag::new(version, Encoding::Cbor), self.machine.applied()?, None);
-            Medium(self.observer.file.clone())
-                .replace(&header, &mut self.machine.snapshot(CHUNK, Layout::plain(Encoding::Cbor))?)?;
+            let header = Header::new(version, self.machine.applied()?, None);
+            Medium(self.observer.file.clone()).replace(&header, &mut self.machine.snapshot(CHUNK, Encoding::Cbor)?)?;
         }
         Ok(())
     }
@@ -353,8 +350,8 @@ impl<A: Application> Application for Observed<A> {
         self.machine.state()
     }
 
-    fn snapshot(&self, size: usize, layout: Layout) -> Result<Chunks<'static>, MachineError> {
-        self.machine.snapshot(size, layout)
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
+        self.machine.snapshot(size, encoding)
     }
 
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {

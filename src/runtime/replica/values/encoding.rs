@@ -4,12 +4,11 @@
 //! The parts of a snapshot are encoded as one stream and split into chunks, so message size is independent of part
 //! size.
 //!
-//! The log, files and transfers name their encoding in the [tag](super::tag::Tag). In memory, postcard is
-//! [embedded](Encoding::embed) instead, so that a value can be decoded without knowing its source.
+//! Entries of the log name their encoding in the [tag](super::tag::Tag), and so do the transfers of Synod 0.1.1.
+//! Everywhere else postcard is [embedded](Encoding::embed), so that a value can be decoded without knowing its source.
 
-use super::layout::Layout;
 use crate::random::Random;
-use crate::runtime::codec::{self, Encoder, Encoding};
+use crate::runtime::codec::{self, EMBEDDED, Encoder, Encoding};
 use crate::runtime::replica::COMMAND_LIMIT;
 use crate::runtime::replica::error::MachineError;
 use serde::de::{DeserializeOwned, Visitor};
@@ -27,8 +26,7 @@ pub(crate) const UNDECODABLE: &str = "; run a version of the program that knows 
 /// The bytes in front of each part in a stream, which hold its length.
 const PREFIX: usize = size_of::<u32>();
 
-/// The first byte of the runtime's own data in an [extended](super::layout::Layout) stream. Neither CBOR nor embedded
-/// postcard begins with it.
+/// The first byte of the runtime's own data in a stream. Neither CBOR nor embedded postcard begins with it.
 pub(crate) const RUNTIME: u8 = 0xfe;
 
 /// A snapshot, as it is sent and stored.
@@ -161,7 +159,7 @@ pub(crate) fn chunks<P: Serialize + DeserializeOwned>(
 ) -> impl Iterator<Item = Result<Blob, MachineError>> {
     let mut encoder = Encoder::new(encoding);
     cut(parts, size, move |stream, part| {
-        append(stream, encoder.encode(&part).map_err(|error| Unencodable(type_name::<P>(), error))?)
+        append(stream, encoder.embedded(&part).map_err(|error| Unencodable(type_name::<P>(), error))?)
     })
 }
 
@@ -169,18 +167,8 @@ pub(crate) fn chunks<P: Serialize + DeserializeOwned>(
 pub(crate) fn rechunk(
     parts: impl Iterator<Item = Result<Vec<u8>, MachineError>>,
     size: usize,
-    encoding: Encoding,
 ) -> impl Iterator<Item = Result<Blob, MachineError>> {
-    cut(parts, size, move |stream, part| append(stream, extract(&part, encoding)?))
-}
-
-/// Converts the chunks of a snapshot in the layout's encoding of values to chunks of its stream.
-pub(crate) fn embed_chunks(
-    chunks: impl Iterator<Item = Result<Blob, MachineError>>,
-    size: usize,
-    layout: Layout,
-) -> impl Iterator<Item = Result<Blob, MachineError>> {
-    rechunk(parts(chunks).map(move |part| Ok(layout.values.embed(part?))), size, layout.stream())
+    cut(parts, size, |stream, part| append(stream, &part))
 }
 
 /// Returns whether a part or a command with embedded postcard begins with the runtime's own data.
@@ -189,25 +177,17 @@ pub(crate) fn is_of_runtime(value: &[u8]) -> bool {
 }
 
 /// Groups whole commands into frames of about `size` bytes.
-pub(crate) fn frames(
-    commands: Parts<'_>,
-    size: usize,
-    encoding: Encoding,
-) -> impl Iterator<Item = Result<Blob, MachineError>> {
+pub(crate) fn frames(commands: Parts<'_>, size: usize) -> impl Iterator<Item = Result<Blob, MachineError>> {
     let mut next = move || {
         let mut frame = Vec::new();
         while frame.len() < size
             && let Some(command) = commands.next()
         {
-            append(&mut frame, extract(&command?, encoding)?)?;
+            append(&mut frame, &command?)?;
         }
         Ok((!frame.is_empty()).then(|| frame[..].into()))
     };
     iter::from_fn(move || next().transpose())
-}
-
-pub(crate) fn extract(value: &[u8], encoding: Encoding) -> Result<&[u8], MachineError> {
-    Ok(encoding.extract(value).ok_or("a value is CBOR, and its stream is postcard")?)
 }
 
 fn cut<P>(
@@ -237,7 +217,12 @@ pub(crate) fn chunks_of_one<P: Serialize + DeserializeOwned>(
     encoding: Encoding,
 ) -> Result<OwnedChunks, MachineError> {
     let failed = |error| Unencodable(type_name::<P>(), error);
-    let blocks = encoding.encode_large(part).map_err(failed)?;
+    let blocks = match (encoding, encoding.encode_large(part)) {
+        (Encoding::Cbor, blocks) => blocks.map_err(failed)?,
+        (Encoding::Postcard, Ok(blocks)) => iter::once(vec![EMBEDDED]).chain(blocks).collect(),
+        // The commands of a peer that has been converted may have added values that need CBOR.
+        (Encoding::Postcard, Err(_)) => Encoding::Cbor.encode_large(part).map_err(failed)?,
+    };
     let length = u32::try_from(blocks.iter().map(Vec::len).sum::<usize>());
     let length = length.map_err(|_| failed(codec::Error::Other("it must be smaller than 4 GiB".into())))?;
     let (mut blocks, mut taken) = (iter::once(length.to_le_bytes().into()).chain(blocks).peekable(), 0);

@@ -7,7 +7,6 @@
 pub mod command_type;
 pub mod encoding;
 pub mod envelope;
-pub mod layout;
 pub mod lock;
 pub mod tag;
 pub mod tagged;

@@ -94,7 +94,10 @@ impl Cluster<Replicas> {
 
     /// Many clients open a session each, and then make their first calls. None may have lost its session by then.
     pub(super) async fn take_turns(&self) {
-        let Some((id, replica)) = self.pick().filter(|(_, it)| observed::has_sessions(it) && keeps_all_sessions()) else { return };
+        let Some((id, replica)) = self.pick().filter(|(_, it)| observed::has_sessions(it) && keeps_all_sessions())
+        else {
+            return;
+        };
         self.run.note(format!("let {MANY_CLIENTS} clients take turns"));
         let mut clients = Vec::new();
         while clients.len() < MANY_CLIENTS {

@@ -15,7 +15,6 @@ use crate::runtime::replica::shared::call::Input;
 use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::values::encoding;
 use crate::runtime::replica::values::envelope::Envelope;
-use crate::runtime::replica::values::layout::Layout;
 use crate::runtime::replica::values::tag::Tag;
 use stateright::actor::Id;
 use std::iter;
@@ -57,18 +56,16 @@ impl<A: Application> Thread<A> {
 
     fn source(&mut self, size: usize) -> Result<Source, MachineError> {
         if let Some(journal) = self.machine.journal().filter(|journal| journal.is_pinned()) {
-            let Journal { base: index, version, layout, .. } = *journal;
-            let encoding = layout.stream();
-            let chunks = Box::new(encoding::rechunk(journal.parts()?, size, encoding));
-            return Ok(Source { index, version, encoding, chunks, commands: journal.commands_after(index)? });
+            let Journal { base: index, version, .. } = *journal;
+            let chunks = Box::new(encoding::rechunk(journal.parts()?, size));
+            return Ok(Source { index, version, chunks, commands: journal.commands_after(index)? });
         }
         // A machine on disk can serve an old program if its parts are unchanged.
         let (upgrades, common) = (&self.shared.upgrades, *self.shared.version.borrow());
         let version = if A::IS_ON_DISK && !upgrades.converts_parts_of(common) { common } else { upgrades.version() };
-        let layout = Layout::at(self.time, self.shared.members.encoding());
-        let chunks = self.saving(|machine| machine.snapshot(size, layout))?;
-        let encoding = layout.stream();
-        Ok(Source { index: self.applied, version, encoding, chunks, commands: Box::new(iter::empty()) })
+        let encoding = self.shared.members.encoding();
+        let chunks = self.saving(|machine| machine.snapshot(size, encoding))?;
+        Ok(Source { index: self.applied, version, chunks, commands: Box::new(iter::empty()) })
     }
 
     pub(super) fn install(&mut self, Image { index, chunks }: Image) -> Result<(), MachineError> {

@@ -5,8 +5,8 @@ use crate::runtime::env::fs;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::machine::application::Application;
 use crate::runtime::replica::shared::Shared;
-use crate::runtime::replica::start::directory;
 use crate::runtime::replica::start::options::Options;
+use crate::runtime::replica::start::{directory, initial_state};
 use crate::runtime::replica::storage::INITIAL;
 use crate::runtime::replica::storage::state_file::Reader;
 use crate::runtime::replica::versions::program::{PROGRAM, Program};
@@ -69,10 +69,12 @@ impl Description {
         if own.version() == self.program.version() && own.initial != self.program.initial {
             return Some(DIFFERS.into());
         }
-        let (header, mut reader) = Reader::open(Box::new(Cursor::new(self.initial_state.clone()?))).ok()?;
+        let open = || Reader::open(Box::new(Cursor::new(self.initial_state.clone()?))).ok();
+        let stored = open().and_then(|(header, reader)| initial_state::tag_of_values(&header, reader).ok())?;
+        let (header, mut reader) = open()?;
         // A file that this program cannot read for certain proves nothing. The replica will start from a snapshot.
         let is_converted = options.upgrades.converts_parts_of(header.tag.version);
-        let may_be_misread = header.tag.encoding != self.encoding && !is_converted;
+        let may_be_misread = stored.encoding != self.encoding && !is_converted;
         if may_be_misread || options.upgrades.since(header.tag).is_err() {
             return None;
         }

@@ -63,5 +63,5 @@ fn last_index(file: &Path) -> Result<Option<u64>, MachineError> {
             index += 1;
         }
     }
-    if reader.position < length { Ok(None) } else { snapshot.map(|()| Some(index)) }
+    if reader.position() < length { Ok(None) } else { snapshot.map(|()| Some(index)) }
 }
