@@ -66,7 +66,8 @@ pub(super) const EMBEDDED: u8 = 0xff;
 /// [`Config::encoding`](super::Config::encoding).
 ///
 /// To found a cluster with postcard, set that field; `open` then refuses types that postcard cannot decode. A new
-/// member adopts its cluster's encoding. PBFT always uses CBOR, and `spanner::Server::create` uses postcard.
+/// member adopts its cluster's encoding. A node on postcard stores in CBOR what only that can hold, if a converted peer
+/// sends it. PBFT always uses CBOR, and `spanner::Server::create` uses postcard.
 ///
 /// # Nesting
 ///
