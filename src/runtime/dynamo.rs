@@ -268,21 +268,7 @@ mod tests {
     use super::*;
     use crate::bytes::Bytes;
     use crate::runtime::Encoding;
-    use crate::runtime::fixtures::{free_address, restore};
-
-    #[tokio::test]
-    async fn the_directories_of_28eb5bf0_open() {
-        let (directory, addresses) = (tempfile::tempdir().unwrap(), [free_address(), free_address()]);
-        restore("dynamo", directory.path());
-        let open = async |id: usize| {
-            let dynamo = Dynamo::<Bytes, Bytes>::new(2, 0..2, (2, 2, 2)).unwrap().strict();
-            Client::open(dynamo, Config::new(id, &addresses), directory.path().join(id.to_string())).await.unwrap()
-        };
-        let (first, second) = (open(0).await, open(1).await);
-        assert_eq!(first.get("cart".into()).await.unwrap().0, ["milk".into(), "tea".into()]);
-        let (values, context) = second.get("gone".into()).await.unwrap();
-        assert!(values.is_empty() && !context.clock().runs().is_empty());
-    }
+    use synod_test_support::ports::free_address;
 
     #[tokio::test]
     async fn large_siblings_survive_restarts() {

@@ -5,19 +5,18 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stateright::actor::Id;
 use stateright::util::HashableHashSet;
-use std::collections::BTreeMap;
 use std::time::Duration;
 use synod::by_hand::Cluster;
 use synod::event::Module;
 use synod::generals::signed_messages::SignedMessages;
 use synod::generals::{EndOfRound, Obey, Order};
-use synod::link::authenticated::{AuthenticatedLinks, Keys};
+use synod::link::authenticated::AuthenticatedLinks;
 use synod::link::fair_loss::FairLossLinks;
 use synod::link::hmac::SharedKeys;
 use synod::link::{Deliver, Send};
 use synod::register::signed::Signed;
 use synod::register::{Indication, Request};
-use synod::signature::{Ed25519, Signatures};
+use synod::signature::Ed25519;
 use synod::stack::Stack;
 
 fn set() -> HashableHashSet<u32> {
@@ -70,15 +69,4 @@ fn sealed_links_deliver_a_hash_set() {
     cluster.request(0, Send { to: Id::from(1), message: set() });
     settle(&mut cluster);
     assert_eq!(cluster.told[1], [Deliver { from: Id::from(0), message: set() }]);
-}
-
-#[test]
-fn signatures_and_macs_of_an_earlier_release_are_unchanged() {
-    type Message = (Vec<u16>, BTreeMap<u64, char>, String);
-    let (message, signature, code): (Message, Vec<u8>, [u8; 32]) =
-        postcard::from_bytes(include_bytes!("earlier/signed.postcard")).unwrap();
-    let (from, to) = (Id::from(0), Id::from(1));
-    assert!(keys(1).verify(from, &message, &signature) && keys(0).sign(&message) == signature);
-    let shared = SharedKeys::deal(&[7; 32], to, 2);
-    assert!(shared.is_authentic(from, to, &message, &code) && shared.authenticate(from, to, &message) == code);
 }

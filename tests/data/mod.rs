@@ -1,7 +1,4 @@
-//! Replicated and authenticated data as nodes encode it: its size, and what earlier releases wrote.
-//!
-//! The files in `earlier/` were written by commit 8e0ae24. Its subdirectories, which the tests of each system open,
-//! were written by the commit that they are named after, and otherwise by 28eb5bf0.
+//! Replicated and authenticated data as nodes encode it. `tests/replica/earlier` opens the fixtures in `earlier/`.
 
 mod actor_names;
 mod authenticated;

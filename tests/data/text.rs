@@ -1,7 +1,7 @@
 //! The size of a text, and the texts of earlier releases.
 
 use super::transmitted;
-use synod::crdt::text::{Position, Text, Update};
+use synod::crdt::text::{Position, Text};
 use synod::crdt::{Mergeable, Splice, Versioned};
 use synod::patch::Patch;
 use synod::random::Random;
@@ -45,25 +45,6 @@ fn sizes_are_linear_wherever_edits_are_made() {
         }
         assert!(transmitted(&copies[0]) == copies[1], "{name}");
     }
-}
-
-/// One author typed 30 letters at the top of "BC" and nested three pairs; the other made four edits meanwhile.
-#[test]
-fn texts_and_updates_of_an_earlier_release_merge_in_the_same_order() {
-    let bytes = include_bytes!("earlier/text.postcard");
-    let earlier: (Versioned<Text>, Versioned<Text>, Vec<Update>) = postcard::from_bytes(bytes).unwrap();
-    assert_eq!(postcard::to_stdvec(&earlier).unwrap(), bytes);
-    let (mut merged, mut other, updates) = earlier;
-    let mut applied = merged.clone();
-    updates.into_iter().for_each(|update| drop(applied.apply(1.into(), update)));
-    merged.merge(&other);
-    assert_eq!(merged.value.to_string(), "dcbazyxwvutsrqponmlkjihgfedcba1B((()))n2é");
-    assert_eq!(merged, applied);
-    for index in (0..=merged.value.len()).rev() {
-        assert_eq!(merged.edit(0.into(), Splice::insert(index, ".")).unwrap().1, [Splice::insert(index, ".")]);
-    }
-    other.merge(&merged);
-    assert_eq!(other, merged);
 }
 
 #[test]

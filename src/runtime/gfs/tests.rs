@@ -5,11 +5,11 @@ use crate::link::fair_loss::FairLossLinks;
 use crate::replication::gfs::{Access, Error as Reason, PathError, Settings};
 use crate::runtime::Node;
 use crate::runtime::clock::ClockSource;
-use crate::runtime::fixtures::{free_address, restore};
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 use std::time::Duration;
+use synod_test_support::ports::free_address;
 use synod_test_support::wait::until_async;
 
 const CHUNK: usize = 100_000;
@@ -66,25 +66,6 @@ impl Fixture {
                 fixture.clients.push(client.await.unwrap());
             }
         }
-        fixture
-    }
-
-    /// Starts the master, the chunk server and the client of `tests/data/earlier/gfs`.
-    pub async fn of_28eb5bf0() -> Self {
-        let (directory, addresses) =
-            (tempfile::tempdir().unwrap(), [(); 3].map(|()| Address::new(free_address(), free_address())));
-        restore("gfs", directory.path());
-        let [heartbeat, timeout] = [100, 2_000].map(Duration::from_millis);
-        let cluster =
-            Cluster::new("files", Settings { replicas: 1, min_replicas: 1, heartbeat, timeout, ..Settings::default() });
-        let [master, server, client] = addresses.clone();
-        let cluster = cluster.masters([master]).chunk_servers([server]).clients([client]);
-        let mut fixture =
-            Fixture { servers: Vec::new(), clients: Vec::new(), cluster, addresses: addresses.into(), directory };
-        for node in 0..2 {
-            fixture.servers.push(Some(fixture.open(node, clock()).await.unwrap()));
-        }
-        fixture.clients.push(fixture.cluster.open_client(2, None, fixture.path(2), 0).await.unwrap());
         fixture
     }
 
@@ -260,18 +241,6 @@ async fn a_chunk_server_with_a_new_disk_is_refilled() {
     until_async(async || fixture.replicas(1).len() == 2).await;
     fixture.stop(2).await;
     assert_eq!(content(&file).await, b"text");
-}
-
-#[tokio::test]
-async fn the_directories_of_28eb5bf0_open() {
-    let fixture = Fixture::of_28eb5bf0().await;
-    assert_eq!(content(&fixture.client().open("/text").await.unwrap()).await, b"one two");
-    let log = fixture.client().open("/log").await.unwrap();
-    log.append(b"third").await.unwrap();
-    let mut records = log.records().await.unwrap();
-    for expected in ["first", "second", "third"] {
-        assert_eq!(records.next().await.unwrap().unwrap().bytes, expected.as_bytes());
-    }
 }
 
 #[tokio::test]

@@ -4,7 +4,6 @@ use super::data::Output;
 use super::input;
 use super::storage::{Local, Storage};
 use super::*;
-use crate::runtime::fixtures::{free_address, restore};
 use crate::runtime::store::{Disk, Owner};
 use crate::runtime::{Node, transport::tcp::Tcp};
 use std::collections::{BTreeMap, BTreeSet};
@@ -484,27 +483,6 @@ async fn a_value_type_that_cannot_be_read_back_is_refused_before_the_job_starts(
     let result = Job::new("lossy", [directory.path()], &output).run_local(Lossy { _count: 0 }).await;
     assert!(matches!(result, Err(Error::ValueType(reason)) if reason.contains("missing field `_count`")));
     assert!(!output.exists());
-}
-
-/// Its second job, which counts the words of `/text` in GFS, was interrupted during the map.
-#[tokio::test]
-async fn the_directories_of_28eb5bf0_open_and_a_worker_may_lose_its_own() {
-    let (directory, addresses) = (tempfile::tempdir().unwrap(), [free_address(), free_address()]);
-    let (path, files) = (directory.path(), crate::runtime::gfs::tests::Fixture::of_28eb5bf0().await);
-    restore("map_reduce", path);
-    let open = async |id| {
-        let options = Options { heartbeat: Duration::from_millis(20), ..Options::default() };
-        options.open(Config::new(id, &addresses), path.join(format!("store-{id}"))).await.unwrap()
-    };
-    let client = Client::with_gfs(open(0).await, files.client().clone()).unwrap();
-    for output in ["/out", "/again"] {
-        let (worker, executor) = (open(1).await, Executor::new(path.join("work")).program("words", WordCount));
-        tokio::spawn(executor.gfs(files.client().clone()).run(worker.clone()));
-        client.run(Job::new("words", ["/text"], output).in_gfs().partitions(1), drop).await.unwrap();
-        assert_eq!(read_in_gfs(files.client(), &format!("{output}/part-00000")).await, "one 1\ntwo 1\n");
-        worker.shutdown().await.unwrap();
-        fs::remove_dir_all(path.join("store-1")).unwrap();
-    }
 }
 
 /// Each reduce merges the output of a hundred maps.

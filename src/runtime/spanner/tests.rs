@@ -1,11 +1,11 @@
 //! Small databases on TCP and disks.
 
 use super::*;
-use crate::runtime::fixtures::{free_address, restore};
 use crate::runtime::node;
 use crate::transaction::spanner::{self, Config, ConfigError};
 use std::path::Path;
 use std::time::Duration;
+use synod_test_support::ports::free_address;
 
 const ERROR: Duration = Duration::from_millis(2);
 
@@ -110,29 +110,6 @@ async fn wrong_ids_directories_and_clocks_are_refused() {
     let inaccurate = Options { clock: ClockSource::system(Duration::from_secs(1)), ..third };
     let client = Client::<u8, u32>::start(config(2), inaccurate).await.unwrap();
     assert!(matches!(client.begin().await, Err(Error::Transaction(spanner::Error::NoTime))));
-}
-
-#[tokio::test]
-async fn the_directory_of_28eb5bf0_opens() {
-    let (directory, addresses) = (tempfile::tempdir().unwrap(), [free_address(), free_address()]);
-    restore("spanner/0", directory.path());
-    let options = |id| Options::new(NodeConfig::new(id, &addresses), ClockSource::system(ERROR));
-    let config = Config::new(1, 1, |_: &u8| 0).unwrap();
-    let _server = Server::open::<u8, u32>(config.clone(), options(0), directory.path()).await.unwrap();
-    let client = Client::<u8, u32>::start(config, options(1)).await.unwrap();
-    assert_eq!(client.read_only([1, 2]).await.unwrap().values, [(1, Some(2)), (2, Some(300))].into());
-}
-
-/// The names of Spanner's own fields and variants are part of this format.
-#[tokio::test]
-async fn a_directory_in_cbor_opens() {
-    let (directory, addresses) = (tempfile::tempdir().unwrap(), [free_address(), free_address()]);
-    restore("cbor/spanner/0", directory.path());
-    let options = |id| Options::new(NodeConfig::new(id, &addresses), ClockSource::system(ERROR));
-    let config = Config::new(1, 1, |_: &u8| 0).unwrap();
-    let _server = Server::open::<u8, String>(config.clone(), options(0), directory.path()).await.unwrap();
-    let client = Client::<u8, String>::start(config, options(1)).await.unwrap();
-    assert_eq!(client.read_only([1]).await.unwrap().values[&1], Some("tea".into()));
 }
 
 #[tokio::test]

@@ -1,9 +1,9 @@
-//! Values of each of serde's shapes, which commit d3515266 has written in CBOR, are read back unchanged.
+//! Values of each of serde's shapes, which were written in CBOR, are read back unchanged.
 //!
 //! The only replica of a cluster appended the samples to a list, took a snapshot, and appended them again.
 //! So they were stored both within a state and as commands. These types must not change.
 
-use super::fixtures::Fixture;
+use super::fixtures::Case;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -11,7 +11,7 @@ use std::fmt::Debug;
 use std::net::IpAddr;
 use std::time::Duration;
 use synod::bytes::Bytes;
-use synod::runtime::replica::{MemoryStateMachine, Options, Replicated};
+use synod::runtime::replica::{MemoryStateMachine, Replicated};
 
 macro_rules! data {
     ($($item:item)*) => {$(#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)] $item)*};
@@ -116,22 +116,22 @@ impl<T: Clone + Serialize + DeserializeOwned + Send + 'static> MemoryStateMachin
     fn query(&self, (): ()) {}
 }
 
-async fn are_read_back<T>(name: &str, samples: Vec<T>)
+async fn are_read_back<T>(case: Case, samples: Vec<T>)
 where
     T: Clone + Debug + PartialEq + Serialize + DeserializeOwned + Send + 'static,
 {
-    let fixture = Fixture::new("d3515266", name, 1);
-    let options = Options::from_config(fixture.path(0), fixture.config(0, None)).timeout(Duration::from_secs(300));
-    let replica = Replicated::open(List(Vec::new()), options).await.unwrap();
-    assert_eq!(replica.propose(samples.clone()).await.unwrap(), [&samples[..]; 3].concat());
+    let fixture = case.copy(1);
+    for copies in 3..5 {
+        let replica = Replicated::open(List(Vec::new()), fixture.options(0, None)).await.unwrap();
+        assert_eq!(replica.propose(samples.clone()).await.unwrap(), vec![&samples[..]; copies].concat());
+        replica.shutdown().await.unwrap();
+    }
 }
 
-#[tokio::test]
-async fn each_shape_is_read_back() {
-    are_read_back("cbor", samples()).await
+pub async fn shapes(case: Case) {
+    are_read_back(case, samples()).await
 }
 
-#[tokio::test]
-async fn embedded_postcard_is_read_back() {
-    are_read_back("embedded_postcard", vec![Asymmetric { user_id: 7 }]).await
+pub async fn embedded_postcard(case: Case) {
+    are_read_back(case, vec![Asymmetric { user_id: 7 }]).await
 }

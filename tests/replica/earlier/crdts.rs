@@ -1,103 +1,121 @@
-//! The CRDTs that commit d3515266 has written in CBOR open whole, each with a snapshot and a log after it.
+//! Replicas of CRDTs, and their backups.
 //!
-//! The handle takes its first snapshot after 16,384 edits. So the two replicas of each cluster began as a stack on
+//! The handle takes its first snapshot after 16,384 edits. So the clusters of two with a snapshot began as a stack on
 //! `DurableCausal::new(2).period(2)`, opened with `open_as::<Changes>(_, "crdt")`, and made the edits before the
-//! snapshot. The handle then converted their directories to CBOR, and made the others. The replicas took turns, and
-//! each edit had reached both before the next.
+//! snapshot. That of 11b429ca stored compact parts, as its handle does. The handle then converted their directories to
+//! CBOR, except for `postcard_text`, and made the other edits. Each edit had reached both replicas before the next.
 
-use super::fixtures::Fixture;
-use crate::cluster::{bounded, simulated};
+use super::fixtures::{Case, MIGRATION};
 use serde::{Serialize, de::DeserializeOwned};
-use std::time::Duration;
 use synod::crdt::counter::PnCounter;
 use synod::crdt::last_writer::LastWriter;
 use synod::crdt::or_set::{Edit, OrSet};
 use synod::crdt::text::Text;
 use synod::crdt::{Mergeable, Put, Splice};
-use synod::runtime::crdt::Replica;
+use synod::runtime::Config;
+use synod::runtime::crdt::{Map, Replica};
+use synod_test_support::wait::until_async;
+
+fn assert_sevens(map: &LastWriter<u64, u64>, count: u64) {
+    let entries = Vec::from_iter(map.iter().map(|(key, value)| (*key, *value)));
+    assert_eq!(entries, Vec::from_iter((0..count).map(|key| (key, 7))));
+}
+
+/// Each of three replicas set its ID to 7, in its release's default encoding. `restored` began with the backup of that,
+/// and set 3. On the directories of 5302dc45, 11b429ca set 3 before the restarts of its conversion, and 4 to 6 after.
+pub async fn maps(case: Case, count: u64) {
+    let fixture = case.copy(3);
+    for (next, encoding) in (count..).zip(MIGRATION) {
+        let open = |id| Map::<u64, u64>::open(Default::default(), fixture.config(id, encoding), fixture.path(id));
+        let maps = <[_; 3]>::from(tokio::try_join!(open(0), open(1), open(2)).unwrap());
+        maps[0].insert(next, 7).await.unwrap();
+        for map in &maps {
+            until_async(async || map.get(&next).await.unwrap().is_some()).await;
+            assert_sevens(&map.read().await.unwrap(), next + 1);
+        }
+        for map in &maps {
+            map.shutdown().await.unwrap();
+        }
+    }
+}
 
 /// Opens both replicas, and checks that each has `before` while it is alone. Then each makes one of the `edits`, and
 /// both must arrive at `after`.
-async fn continues<T>(name: &str, show: fn(&T) -> String, before: &str, edits: [T::Edit; 2], after: &str)
+async fn continues<T>(case: Case, initial: T, show: fn(&T) -> String, before: &str, edits: [T::Edit; 2], after: &str)
 where
-    T: Default + Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>,
+    T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>,
 {
-    let fixture = Fixture::new("d3515266", name, 2);
-    let open = async |id| Replica::open(T::default(), fixture.config(id, None), fixture.path(id)).await.unwrap();
+    let fixture = case.copy(2);
+    let open = |id, encoding| Replica::open(initial.clone(), fixture.config(id, encoding), fixture.path(id));
     for (id, edit) in edits.into_iter().enumerate() {
-        let replica = open(id).await;
+        let replica = open(id, MIGRATION[0]).await.unwrap();
         assert_eq!(show(&replica.read().await.unwrap()), before, "replica {id}");
         replica.edit(edit).await.unwrap();
         replica.shutdown().await.unwrap();
     }
-    for replica in &[open(0).await, open(1).await] {
-        bounded(async {
-            while show(&replica.read().await.unwrap()) != after {
-                tokio::time::sleep(Duration::from_millis(10)).await;
-            }
-        })
-        .await;
+    for &encoding in &MIGRATION[1..] {
+        let replicas = [open(0, encoding).await.unwrap(), open(1, encoding).await.unwrap()];
+        for replica in &replicas {
+            until_async(async || show(&replica.read().await.unwrap()) == after).await;
+        }
+        for replica in &replicas {
+            replica.shutdown().await.unwrap();
+        }
     }
 }
 
 /// The edits were 1, 20, -300 and 4,000 before the snapshot, and 50,000 and -6 after it.
-#[tokio::test]
-async fn a_counter_continues() {
-    continues("counter", |counter: &PnCounter| counter.get().to_string(), "53715", [100, -5], "53810").await
+pub async fn counter(case: Case) {
+    continues(case, PnCounter::default(), |counter| counter.get().to_string(), "53715", [100, -5], "53810").await
 }
 
 /// Before the snapshot, `milk`, `tea` and `salt` were added, and `salt` removed. After it, `rice` was added, and `milk`
 /// removed.
-#[tokio::test]
-async fn a_set_continues() {
+pub async fn set(case: Case) {
     let show = |set: &OrSet<String>| Vec::from_iter(set.iter().cloned()).join(" ");
     let edits = [Edit::Remove("tea".into()), Edit::Add("salt".into())];
-    continues("set", show, "rice tea", edits, "rice salt").await
+    continues(case, OrSet::default(), show, "rice tea", edits, "rice salt").await
 }
 
 /// Before the snapshot, keys 1, 2 and 3 were set to ten times the key, and 3 was removed. After it, 1 was set to 11,
 /// and 4 to 40.
-#[tokio::test]
-async fn a_map_continues() {
+pub async fn map_with_snapshot(case: Case) {
     let show = |map: &LastWriter<u64, u64>| format!("{:?}", Vec::from_iter(map.iter()));
     let edits = [Put { key: 2, value: None }, Put { key: 3, value: Some(31) }];
-    continues("map_with_snapshot", show, "[(1, 11), (2, 20), (4, 40)]", edits, "[(1, 11), (3, 31), (4, 40)]").await
+    let before = "[(1, 11), (2, 20), (4, 40)]";
+    continues(case, LastWriter::default(), show, before, edits, "[(1, 11), (3, 31), (4, 40)]").await
 }
 
 fn splice(index: usize, delete: usize, insert: &str) -> Splice {
     Splice { index, delete, insert: insert.into() }
 }
 
-/// Before the snapshot, the text was `tea`, `tea time`, `tea, cake time` and `tea, café time`. After it, `!` was typed
-/// at the end, and the comma replaced with ` or`.
-#[tokio::test]
-async fn a_text_continues() {
+/// Before the snapshot, the text became `tea, cake time` and then `tea, café time`. 11b429ca typed it letter by letter,
+/// so that its runs are packed. `initial_text` has no snapshot, and began with that text. Then `!` was typed at the
+/// end, and the comma replaced with ` or`.
+pub async fn text(case: Case, initial: &str) {
     let edits = [splice(0, 3, "milk"), splice(11, 5, " now")];
-    continues("text", Text::to_string, "tea or café time!", edits, "milk or café now!").await
+    continues(case, Text::from(initial), Text::to_string, "tea or café time!", edits, "milk or café now!").await
 }
 
-#[tokio::test(start_paused = true)]
-async fn a_directory_adopts_its_initial_value_and_forgets_a_wrong_one_that_a_peer_disputes() {
-    simulated(async {
-        let fixture = Fixture::new("d3515266", "set", 2);
-        let open = async |id, initial: &[&str]| {
-            let initial = OrSet::from_iter(initial.iter().map(|element| element.to_string()));
-            Replica::open(initial, fixture.config(id, None), fixture.path(id)).await
-        };
-        let is_refused = async |id| open(id, &["cake"]).await.is_err_and(|it| it.to_string().contains("initial value"));
-        open(0, &[]).await.unwrap().shutdown().await.unwrap();
-        assert!(is_refused(0).await);
+pub async fn backup_of_map(case: Case) {
+    let fixture = case.copy(1);
+    for next in 3..5 {
+        let config = Config::new(0, &fixture.addresses);
+        let map = Map::<u64, u64>::restore(fixture.path("backup"), config, fixture.path(0)).await.unwrap();
+        assert_sevens(&map.read().await.unwrap(), next);
+        map.insert(next, 7).await.unwrap();
+        map.shutdown().await.unwrap();
+    }
+}
 
-        let first = open(0, &[]).await.unwrap();
-        first.edit(Edit::Add("jam".into())).await.unwrap();
-        for (initial, is_accepted) in [(&["cake"][..], false), (&[], true)] {
-            let second = open(1, initial).await.unwrap();
-            tokio::time::sleep(Duration::from_secs(5)).await;
-            assert_eq!(second.read().await.unwrap().contains(&"jam".into()), is_accepted);
-            second.shutdown().await.unwrap();
-        }
-        first.shutdown().await.unwrap();
-        assert!(is_refused(0).await && is_refused(1).await);
-    })
-    .await
+pub async fn backup_of_text(case: Case) {
+    let fixture = case.copy(1);
+    for expected in ["tea or café time!", "tea or a café time!"] {
+        let config = Config::new(0, &fixture.addresses);
+        let text = Replica::<Text>::restore(fixture.path("backup"), config, fixture.path(0)).await.unwrap();
+        assert_eq!(text.read().await.unwrap().to_string(), expected);
+        text.edit(splice(7, 0, "a ")).await.unwrap();
+        text.shutdown().await.unwrap();
+    }
 }

@@ -1,19 +1,54 @@
-//! Access to the data in `tests/data/earlier/RELEASE`.
-//!
-//! Unless a test says otherwise, all nodes of a cluster ran in one process, on loopback, and that process exited
-//! without a shutdown. Binary files were dumped with `od`, and are otherwise unmodified.
+//! Access to the data in `tests/data/earlier`, whose README describes the tree.
 
 use crate::cluster::free_address;
-use std::path::{Path, PathBuf};
-use synod::runtime::{Config, Encoding};
-use synod_test_support::od;
+use serde::de::DeserializeOwned;
+use std::fs;
+use std::path::PathBuf;
+use std::time::Duration;
+use synod::runtime::clock::ClockSource;
+use synod::runtime::{Config, Encoding, Options};
+use synod_test_support::{earlier, od};
 use tempfile::TempDir;
 
 /// The configured encoding at successive starts.
 pub const MIGRATION: [Option<Encoding>; 3] = [None, Some(Encoding::Cbor), None];
 
-pub fn source(release: &str, name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("data/earlier").join(release).join(name)
+/// A timeout that no correct run reaches.
+const FOREVER: Duration = Duration::from_secs(300);
+
+/// The directory `RELEASE/HANDLE/NAME` of the tree.
+#[derive(Clone, Copy)]
+pub struct Case {
+    pub release: &'static str,
+    pub handle: &'static str,
+    pub name: &'static str,
+}
+
+impl Case {
+    pub fn source(self) -> PathBuf {
+        source(self.release, self.handle).join(self.name)
+    }
+
+    /// Returns the content of a file that was dumped.
+    pub fn bytes(self, file: &str) -> Vec<u8> {
+        od::bytes(&fs::read_to_string(self.source().join(format!("{file}.od"))).unwrap())
+    }
+
+    pub fn json<T: DeserializeOwned>(self, file: &str) -> T {
+        serde_json::from_slice(&fs::read(self.source().join(file)).unwrap()).unwrap()
+    }
+
+    pub fn copy(self, nodes: usize) -> Fixture {
+        Fixture::new(self.release, &format!("{}/{}", self.handle, self.name), nodes)
+    }
+}
+
+pub fn source(release: &str, path: &str) -> PathBuf {
+    earlier::root().join(release).join(path)
+}
+
+pub fn clock() -> ClockSource {
+    ClockSource::system(Duration::from_millis(2))
 }
 
 /// A temporary copy of the directories of a cluster, and new addresses for its nodes.
@@ -23,9 +58,9 @@ pub struct Fixture {
 }
 
 impl Fixture {
-    pub fn new(release: &str, name: &str, nodes: usize) -> Self {
+    pub fn new(release: &str, path: &str, nodes: usize) -> Self {
         let directory = tempfile::tempdir().unwrap();
-        od::restore(&source(release, name), directory.path());
+        od::restore(&source(release, path), directory.path());
         Fixture { directory, addresses: (0..nodes).map(|_| free_address()).collect() }
     }
 
@@ -40,5 +75,15 @@ impl Fixture {
         config.found = Some(false);
         config.encoding = encoding;
         config
+    }
+
+    /// Returns the options of a replica with that configuration.
+    pub fn options(&self, id: usize, encoding: Option<Encoding>) -> Options {
+        Options::from_config(self.path(id), self.config(id, encoding)).timeout(FOREVER)
+    }
+
+    /// Returns the options of a replica that founds a cluster from the file `backup`.
+    pub fn restoring(&self) -> Options {
+        Options::new(self.path(0), 0, &self.addresses).restore(self.path("backup")).timeout(FOREVER)
     }
 }

@@ -1,10 +1,10 @@
-//! The application of the [replicas of d3515266](super::replicas), in its version 1. Its types must not change.
+//! The application of the [replicas with an upgrade](super::replicas), in its version 1. Its types must not change.
 
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use synod::consensus::raft::StateMachine;
 use synod::runtime::replica::{
-    DiskStateMachine, MachineError, MemoryStateMachine, Options, Replica, Replicated, Upgrade,
+    Context, DiskStateMachine, MachineError, MemoryStateMachine, Options, Replica, Replicated, Upgrade,
 };
 
 /// The command of version 0: a number, and text that only takes room in the log.
@@ -83,13 +83,11 @@ impl MemoryStateMachine for Ledger {
     type Query = ();
     type Answer = Vec<Entry>;
 
-    fn apply(&mut self, _: u64, _: Command) -> Vec<Entry> {
-        unreachable!("a replica calls only apply_version")
-    }
+    const USES_CONTEXT: bool = true;
 
-    fn apply_version(&mut self, index: u64, version: u32, command: Command) -> Vec<Entry> {
-        assert_eq!(index, self.0.len() as u64 + 1);
-        self.push(version, &command)
+    fn apply_with(&mut self, context: &Context<'_>, command: Command) -> Vec<Entry> {
+        assert_eq!(context.index(), self.0.len() as u64 + 1);
+        self.push(context.version(), &command)
     }
 
     fn query(&self, (): ()) -> Vec<Entry> {
@@ -120,16 +118,14 @@ impl DiskStateMachine for Ledger {
     type Output = Vec<Entry>;
     type Part = Entry;
 
+    const USES_CONTEXT: bool = true;
+
     fn applied(&self) -> Result<u64, MachineError> {
         Ok(self.0.len() as u64)
     }
 
-    fn apply(&mut self, _: u64, _: Command) -> Result<Vec<Entry>, MachineError> {
-        unreachable!("a replica calls only apply_version")
-    }
-
-    fn apply_version(&mut self, index: u64, version: u32, command: Command) -> Result<Vec<Entry>, MachineError> {
-        Ok(MemoryStateMachine::apply_version(self, index, version, command))
+    fn apply_with(&mut self, context: &Context<'_>, command: Command) -> Result<Vec<Entry>, MachineError> {
+        Ok(MemoryStateMachine::apply_with(self, context, command))
     }
 
     fn flush(&mut self) -> Result<(), MachineError> {

@@ -1,4 +1,4 @@
-//! The replicas of a [ledger](super::ledger) that commit d3515266 has written in CBOR open whole, as do their backups.
+//! Replicas of a [ledger](super::ledger) in CBOR, with an upgrade and with sessions.
 //!
 //! Each cluster ran with `log_bytes(4096)`. The commands had 600 bytes of padding, so the log was compacted repeatedly.
 //!
@@ -8,58 +8,31 @@
 //! 3. It pushed 10 to 19, and wrote the backup. Each replica took a snapshot.
 //! 4. It pushed 20 and 21, which reached the journal or the machine's disk.
 //! 5. It pushed 22 in a second session. That command had no padding, so only the log has it.
+//! 6. 11b429ca retried that command, and then offered 99 as a retry in the first session. Neither was applied. Its
+//!    `paxos_memory` kept copies of outputs for retries, and its other machines in memory recomputed them.
 //!
-//! `sessions.json` has both sessions as they were before their commands.
+//! For a machine on disk, `sessions.json` has both sessions as they were before their commands.
 
-use super::fixtures::Fixture;
+use super::fixtures::Case;
 use super::ledger::{self, Handle, Machine, entries, push};
-use crate::cluster::{bounded, free_address, until_some};
-use synod::runtime::replica::{Engine, Error, Options, Outcome, Session};
-
-const RELEASE: &str = "d3515266";
+use crate::cluster::{free_address, until_some};
+use synod::runtime::replica::{Engine, Error, Outcome, Session};
 
 /// The number of entries in each cluster.
 pub const ENTRIES: u64 = 23;
 
-const ON_DISK: Machine = Machine::Disk(22);
-
-#[tokio::test]
-async fn raft_with_a_machine_in_memory() {
-    bounded(opens_whole("raft_memory", 2, Engine::Raft, Machine::Memory)).await
-}
-
-#[tokio::test]
-async fn raft_with_a_checkable_machine() {
-    bounded(opens_whole("raft_checkable", 1, Engine::Raft, Machine::Checkable)).await
-}
-
-#[tokio::test]
-async fn raft_with_a_machine_on_disk() {
-    bounded(opens_whole("raft_disk", 1, Engine::Raft, ON_DISK)).await
-}
-
-#[tokio::test]
-async fn multi_paxos_with_a_machine_in_memory() {
-    bounded(opens_whole("paxos_memory", 2, Engine::MultiPaxos, Machine::Memory)).await
-}
-
-#[tokio::test]
-async fn multi_paxos_with_a_machine_on_disk() {
-    bounded(opens_whole("paxos_disk", 1, Engine::MultiPaxos, ON_DISK)).await
-}
-
-async fn opens_whole(name: &str, replicas: usize, engine: Engine, mut machine: Machine) {
-    let fixture = Fixture::new(RELEASE, name, replicas);
+pub async fn cluster(case: Case, replicas: usize, engine: Engine, mut machine: Machine) {
+    let fixture = case.copy(replicas);
     let mut count = ENTRIES;
-    // The second start reads what the first has made of the directories.
     for _ in 0..2 {
         let mut handles = Vec::new();
         for id in 0..replicas {
-            let options = Options::from_config(fixture.path(id), fixture.config(id, None)).engine(engine);
-            handles.push(ledger::open(machine, options).await);
+            handles.push(ledger::open(machine, fixture.options(id, None).engine(engine)).await);
         }
         for handle in &handles {
-            retries_are_recognized(&fixture, handle).await;
+            if matches!(machine, Machine::Disk(_)) {
+                retries_are_recognized(case, handle).await;
+            }
             assert_eq!(handle.propose(push(count)).await.unwrap(), entries(count + 1));
             count += 1;
             until_some(|| (handle.status().borrow().version == 1).then_some(())).await;
@@ -77,13 +50,11 @@ async fn opens_whole(name: &str, replicas: usize, engine: Engine, mut machine: M
             *stored = count;
         }
     }
-    the_backup_is_restored(&fixture, engine, machine).await;
 }
 
 /// The caller must check that no entry was added.
-async fn retries_are_recognized(fixture: &Fixture, replica: &Handle) {
-    let sessions = std::fs::read(fixture.path("sessions.json")).unwrap();
-    let [mut first, mut second]: [Session; 2] = serde_json::from_slice(&sessions).unwrap();
+async fn retries_are_recognized(case: Case, replica: &Handle) {
+    let [mut first, mut second]: [Session; 2] = case.json("sessions.json");
     // This session's command is in the snapshot, and was not this one.
     let other = replica.propose_once(&mut first, push(99)).await;
     assert!(matches!(other, Err(Error::NotARetry)), "{other:?}");
@@ -93,9 +64,14 @@ async fn retries_are_recognized(fixture: &Fixture, replica: &Handle) {
     }
 }
 
-async fn the_backup_is_restored(fixture: &Fixture, engine: Engine, machine: Machine) {
-    let empty = if matches!(machine, Machine::Disk(_)) { Machine::Disk(0) } else { machine };
-    let options = Options::new(fixture.path("restored"), 0, [free_address()]).restore(fixture.path("backup"));
-    let replica = ledger::open(empty, options.engine(engine)).await;
-    assert_eq!(replica.propose(push(20)).await.unwrap(), entries(21));
+pub async fn backup(case: Case, engine: Engine, mut machine: Machine) {
+    let fixture = case.copy(1);
+    for next in 20..22 {
+        let replica = ledger::open(machine, fixture.restoring().engine(engine)).await;
+        assert_eq!(replica.propose(push(next)).await.unwrap(), entries(next + 1));
+        replica.shutdown().await.unwrap();
+        if let Machine::Disk(stored) = &mut machine {
+            *stored = next + 1;
+        }
+    }
 }

@@ -5,10 +5,10 @@
 //! directions of a connection, as `wire/NAME.dialer` and `wire/NAME.acceptor`. Each test starts one of those nodes on
 //! the same directory, and plays the other's part. The key-value server's tests have the handshake with an origin.
 
+use super::dynamo::open_dynamo;
 use super::fixtures::{Fixture, source};
 use super::ledger::{self, Handle, Machine, entries, push};
 use super::replicas::ENTRIES;
-use super::systems::open_dynamo;
 use crate::cluster::free_address;
 use serde_json::{Value, json};
 use std::time::Duration;
@@ -122,7 +122,7 @@ on_both_engines!(a_follower_applies_the_commands_of_an_old_leader);
 /// other frames have storage positions, digests, queries and confirmations.
 async fn a_follower_applies_the_commands_of_an_old_leader(engine: Engine) {
     let name = if engine == Engine::Raft { "raft_memory" } else { "paxos_memory" };
-    let fixture = Fixture::new(RELEASE, name, 2);
+    let fixture = Fixture::new(RELEASE, &format!("replica/{name}"), 2);
     let mut config = fixture.config(1, None);
     // The recorded leader would not respond to an election, so the follower must not start one.
     config.timers.scale = 1000.0;
@@ -138,7 +138,7 @@ async fn a_follower_applies_the_commands_of_an_old_leader(engine: Engine) {
 async fn a_map_gets_the_edits_of_an_old_peer_whichever_dials() {
     let recording = Recording::load("map");
     for (id, key, value) in [(0, 11, 101), (1, 10, 100)] {
-        let fixture = Fixture::new(RELEASE, "map", 3);
+        let fixture = Fixture::new(RELEASE, "crdt/map", 3);
         let map = Map::<u64, u64>::open(Default::default(), fixture.config(id, None), fixture.path(id)).await.unwrap();
         let _connection = if id == 0 {
             soon(recording.accept(&TcpListener::bind(&fixture.addresses[1]).await.unwrap())).await
@@ -152,7 +152,7 @@ async fn a_map_gets_the_edits_of_an_old_peer_whichever_dials() {
 /// Node 0 coordinated the put of a new key. With a `frame_limit` of 48, it sent the value in fragments.
 #[tokio::test]
 async fn dynamo_stores_the_value_of_an_old_coordinator() {
-    let fixture = Fixture::new(RELEASE, "dynamo", 3);
+    let fixture = Fixture::new(RELEASE, "dynamo/cbor", 3);
     let node = open_dynamo(&fixture, 1, None).await;
     let keys = node.status().await.unwrap().keys;
     let _connection = Recording::load("dynamo").dial(&fixture.addresses[1]).await;
@@ -162,7 +162,7 @@ async fn dynamo_stores_the_value_of_an_old_coordinator() {
 /// Replica 1 was started on its directory from before its removal, and dialed replica 0.
 #[tokio::test]
 async fn a_replica_learns_of_its_removal_from_old_gossip() {
-    let fixture = Fixture::new(RELEASE, "raft_memory", 2);
+    let fixture = Fixture::new(RELEASE, "replica/raft_memory", 2);
     let listener = TcpListener::bind(&fixture.addresses[0]).await.unwrap();
     let replica = open_replica(&fixture, 1, Machine::Memory).await;
     let _connection = soon(Recording::load("gossip").accept(&listener)).await;
@@ -172,7 +172,7 @@ async fn a_replica_learns_of_its_removal_from_old_gossip() {
 
 #[tokio::test]
 async fn old_gossip_is_answered_with_a_view() {
-    let fixture = Fixture::new(RELEASE, "raft_memory", 2);
+    let fixture = Fixture::new(RELEASE, "replica/raft_memory", 2);
     let _replica = open_replica(&fixture, 0, Machine::Memory).await;
     let mut connection = Recording::load("gossip").dial(&fixture.addresses[0]).await;
     let view = soon(read_with_length(&mut connection)).await;
@@ -182,7 +182,7 @@ async fn old_gossip_is_answered_with_a_view() {
 /// Replica 1 was started on an empty directory, and asked whether replica 0 knew it. The reply is a refusal.
 #[tokio::test]
 async fn an_old_query_learns_that_its_storage_was_lost() {
-    let fixture = Fixture::new(RELEASE, "raft_memory", 2);
+    let fixture = Fixture::new(RELEASE, "replica/raft_memory", 2);
     let _replica = open_replica(&fixture, 0, Machine::Memory).await;
     Recording::load("query").dial(&fixture.addresses[0]).await;
 }
@@ -190,7 +190,7 @@ async fn an_old_query_learns_that_its_storage_was_lost() {
 /// A new replica read the membership, and then asked for an ID.
 #[tokio::test]
 async fn a_replica_is_assigned_an_id_unless_its_release_is_too_old() {
-    let fixture = Fixture::new(RELEASE, "raft_checkable", 1);
+    let fixture = Fixture::new(RELEASE, "replica/raft_checkable", 1);
     let member = open_replica(&fixture, 0, Machine::Checkable).await;
     member.propose(push(ENTRIES)).await.unwrap();
     let own = &fixture.addresses[0];
@@ -239,7 +239,7 @@ async fn a_replica_refuses_a_peer_before_0_1_1_and_its_errors_say_how_to_upgrade
     unintroduced[9] -= 1;
     unintroduced[10] &= 0x7f;
     for handshake in [introduced, unintroduced] {
-        let fixture = Fixture::new(RELEASE, "raft_memory", 2);
+        let fixture = Fixture::new(RELEASE, "replica/raft_memory", 2);
         let options = Options::from_config(fixture.path(1), fixture.config(1, None));
         let follower = ledger::open_in_memory(options.timeout(Duration::from_millis(100))).await;
         let mut connection = TcpStream::connect(&fixture.addresses[1]).await.unwrap();
