@@ -13,7 +13,7 @@ use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
 use serde::Deserialize;
 use synod::runtime::Store as _;
-use synod::runtime::host::knowing_peer;
+use synod::runtime::node::knowing_peer;
 use synod::stateright::actor::Actor;
 
 /// Creates the storage that the configuration names.

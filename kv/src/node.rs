@@ -12,7 +12,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 use synod::event::Module;
-use synod::runtime::host::Policy;
+use synod::runtime::node::Policy;
 use synod::runtime::record::Saving;
 use synod::runtime::store::disk::{Changes, Error, Fault};
 use synod::runtime::store::{Disk, Owner};

@@ -8,7 +8,7 @@ use super::node::{Member, Store, unopened};
 use super::{block_on, log, refusal, signals, staging};
 use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
-use synod::runtime::host::knowing_peer;
+use synod::runtime::node::knowing_peer;
 use synod::runtime::store::disk::Fault;
 use synod::runtime::transport::tcp::Tcp;
 use tokio::net::TcpListener;

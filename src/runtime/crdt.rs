@@ -26,11 +26,12 @@ use super::env::{Tunable, fs, invariant};
 use super::host::{Members, Remedy, Setting};
 use super::node::{self, CallError};
 use super::transport::tcp::{CborTcp, Fingerprints, Tcp};
-use super::{Config, Handle, Node, env, host};
+use super::{Config, Handle, Node, env};
 use crate::broadcast::durable_causal::{self, DurableCausal};
 use crate::crdt::last_writer::{LastWriter, Write};
 use crate::crdt::{Mergeable, Put, Refusal, Versioned};
 use crate::event::Data;
+use crate::runtime::node::hosting;
 use crate::stack::Either;
 use crate::time::lamport::Timestamp;
 use crate::time::vector::VectorClock;
@@ -143,13 +144,13 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
             }
             Backup::of(&value)?.write(&file)
         };
-        host::blocking(write).await??;
+        hosting::blocking(write).await??;
         Ok(version)
     }
 
     async fn start(given: Given<T>, config: Config, directory: PathBuf) -> Result<Self, node::Error> {
         let path = directory.clone();
-        let origin = host::blocking(move || Origin::find(given, &path)).await??;
+        let origin = hosting::blocking(move || Origin::find(given, &path)).await??;
         let (mut value, description) =
             readable::initial(origin.value.clone().into_initial()).map_err(node::Error::Encoding)?;
         if origin.keeps_edit_ids() {
@@ -178,7 +179,7 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
         let (store, host, tcp) = storage.await?;
         // This follows the check of the settings, so that a wrong backup replaces nothing, and precedes the first edit.
         if let Some(backup) = origin.uncopied {
-            host::blocking(move || backup.write(&copy)).await??;
+            hosting::blocking(move || backup.write(&copy)).await??;
         }
         host_of_actor.get_or_init(|| host.clone());
         let fingerprints = Fingerprints::new(origin.identity);

@@ -31,6 +31,7 @@ mod shape;
 mod specimen;
 #[cfg(test)]
 mod tests;
+pub(in crate::runtime) mod type_trace;
 
 pub(super) use bounded::decode_bounded;
 pub use by_encoding::ByEncoding;
@@ -42,7 +43,6 @@ pub(super) use shape::{Format, Shape};
 pub(super) use specimen::{Specimen, specimen};
 
 use super::env::stack::StackLimit;
-use super::{round_trip, type_trace};
 use defaults::Truncated;
 use input::{Input, Token};
 use ser::Writer;
@@ -53,6 +53,7 @@ use std::collections::BTreeSet;
 use std::fmt::{self, Display};
 use std::mem::take;
 use std::ops::Range;
+use synod_core::runtime::round_trip;
 
 /// A private tag. It spells "SO".
 const SOME: u64 = 0x534f;

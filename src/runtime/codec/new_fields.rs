@@ -5,7 +5,7 @@
 
 use super::shape::Node;
 use super::{Encoding, Error, Shape, canonical, decode};
-use crate::runtime::type_trace::{FIELDS, VARIANTS};
+use crate::runtime::codec::type_trace::{FIELDS, VARIANTS};
 use minicbor::Decoder;
 use minicbor::data::Type;
 use minicbor::decode::Error as Malformed;

@@ -1,7 +1,7 @@
 //! Descriptions of encoded types. Postcard has neither names nor types, so bytes of one type often decode as
 //! another: an inserted enum variant turns every later one into its neighbor. Comparing descriptions detects that.
 
-use crate::runtime::type_trace::{FIELDS, VARIANTS, trace};
+use crate::runtime::codec::type_trace::{FIELDS, VARIANTS, trace};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};

@@ -9,7 +9,8 @@ use crate::crdt::{Mergeable, Versioned};
 use crate::merkle;
 use crate::runtime::Handle;
 use crate::runtime::codec::{Digest, Shape};
-use crate::runtime::host::{self, Comparison, Members};
+use crate::runtime::host::{Comparison, Members};
+use crate::runtime::node::hosting;
 use crate::runtime::transport::counters::Refusal;
 use crate::runtime::transport::tcp::Fingerprints;
 use crate::time::vector::VectorClock;
@@ -77,7 +78,7 @@ impl<T: Mergeable<Part: Serialize + DeserializeOwned>> Monitor<T> {
         let Ok(Response::Value(_, Versioned { version, value })) = response else { return None };
         // The sum does not depend on how the items are divided among the parts.
         let add = |sum: u64, part: &T::Part| Some(sum.wrapping_add(Digest::of(part).ok()?.content));
-        let digest = host::blocking(move || value.parts().iter().try_fold(0, add)).await.ok()??;
+        let digest = hosting::blocking(move || value.parts().iter().try_fold(0, add)).await.ok()??;
         Some((version, digest))
     }
 

@@ -4,8 +4,8 @@
 
 use super::backup::Backup;
 use crate::crdt::Mergeable;
-use crate::runtime::host::Site;
 use crate::runtime::node::Error;
+use crate::runtime::node::hosting::Site;
 use crate::runtime::store::disk;
 use serde::{Serialize, de::DeserializeOwned};
 use std::path::{Path, PathBuf};

@@ -23,12 +23,12 @@ pub(super) struct Credentials {
 }
 
 /// Returns whether a node may create storage, given [`Config::found`](crate::runtime::Config::found).
-pub(super) fn may_create(found: Option<bool>, is_joining: bool) -> bool {
+pub(in crate::runtime) fn may_create(found: Option<bool>, is_joining: bool) -> bool {
     found != Some(false) || is_joining
 }
 
 impl Record {
-    pub fn credentials(&self, own: usize, peer: usize) -> Credentials {
+    pub(super) fn credentials(&self, own: usize, peer: usize) -> Credentials {
         let (founders, cluster, store) = (self.founders, self.cluster, self.store);
         Credentials {
             founders,
@@ -41,7 +41,7 @@ impl Record {
     }
 
     /// Returns why node `own` takes the peer for a node of another cluster.
-    pub fn objection(&self, own: usize, peer: usize, theirs: &Credentials) -> Option<String> {
+    pub(super) fn objection(&self, own: usize, peer: usize, theirs: &Credentials) -> Option<String> {
         let is_edited = theirs.is_address_new || self.unconfirmed.contains(&peer);
         let is_foreign = if self.founders == 0 || theirs.founders == 0 {
             // All replaceable storage may be new, so it counts only against an edited address.

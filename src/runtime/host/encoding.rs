@@ -8,7 +8,7 @@
 
 use super::Members;
 use super::record::{Record, Stage};
-use crate::runtime::Encoding::{self, Cbor, Postcard};
+use crate::runtime::codec::Encoding::{self, Cbor, Postcard};
 use crate::runtime::codec::Format;
 use serde::Deserialize;
 use serde_json::{Map, Value};

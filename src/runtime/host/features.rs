@@ -51,7 +51,7 @@ impl Announcement {
 /// The part of the member record that concerns features.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct Features {
+pub(in crate::runtime) struct Features {
     /// It includes what a later release has started on this node.
     pub started: BTreeSet<String>,
     /// The last announcement of each peer.

@@ -5,7 +5,7 @@ use super::decisions::Credentials;
 use super::features::Announcement;
 use super::founding::Standing;
 use super::record::Stage;
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::transport::counters::Refusal;
 use crate::runtime::transport::tcp::{Introductions, JoinHandler, StoreNumber};
 use serde::de::DeserializeOwned;

@@ -5,7 +5,7 @@
 //! and an introduction carries it if it is small. Where it is missing, digests are compared, which ignore all order.
 
 use super::settings::{from_hex, to_hex};
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::codec::{self, Digest};
 use crate::runtime::env::{Tunable, fs};
 use crate::runtime::store::disk::replace_file;

@@ -2,12 +2,12 @@
 
 use super::Members;
 use super::record::{Record, Stage};
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::env::{fs, invariant};
 
 impl Members {
     /// Checks that a power loss now leaves a record that keeps a promise.
-    pub(super) fn audit(&self, promise: &str, is_kept: impl FnOnce(&Record) -> bool) {
+    pub(in crate::runtime) fn audit(&self, promise: &str, is_kept: impl FnOnce(&Record) -> bool) {
         // The host detects a deleted directory, and writes a deleted record again.
         if !invariant::is_checked() || !fs::exists(&self.file) {
             return;

@@ -31,28 +31,28 @@ use tokio::sync::watch;
 pub struct Members {
     /// `None` once the node has stopped. Locked while the file is written, and before the other locks.
     /// Only blocking threads take this lock.
-    pub(super) saved: Mutex<Option<Saved>>,
+    pub(in crate::runtime) saved: Mutex<Option<Saved>>,
     /// Whether the configuration alone lists the members, as it does for every node but a replica.
-    pub(super) is_static: bool,
-    pub(super) directory: PathBuf,
+    pub(in crate::runtime) is_static: bool,
+    pub(in crate::runtime) directory: PathBuf,
     /// The record's file, for invariants, which must not wait for `saved`.
     pub(super) file: PathBuf,
-    pub(super) owner: Owner,
-    pub(super) extension: Option<&'static dyn Extension>,
+    pub(in crate::runtime) owner: Owner,
+    pub(in crate::runtime) extension: Option<&'static dyn Extension>,
     record: Mutex<Record>,
     live: Mutex<Live>,
     changed: watch::Sender<()>,
 }
 
 #[derive(Debug)]
-pub(super) struct Saved {
+pub(in crate::runtime) struct Saved {
     pub file: PathBuf,
     /// What the file holds, if that is known.
     pub record: Option<Record>,
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Live {
+pub(in crate::runtime) struct Live {
     /// The newest view that a peer has sent.
     gossip: Option<View>,
     /// The nodes whose removal is complete.
@@ -66,7 +66,7 @@ pub(super) struct Live {
     /// The configuration in the node's log, if it has one.
     pub configuration: Option<Configuration>,
     /// The last introduction that was accepted from each node.
-    pub introductions: BTreeMap<usize, Introduction>,
+    pub(super) introductions: BTreeMap<usize, Introduction>,
     /// The reason why each peer was last rejected, unless it was accepted since.
     pub rejected: BTreeMap<usize, String>,
     /// The peers that have connected.
@@ -89,7 +89,7 @@ pub(super) struct Live {
     pub is_admitted: bool,
     /// The features whose start is durable.
     pub started: BTreeSet<String>,
-    pub founding: Hearing,
+    pub(super) founding: Hearing,
     /// Whether the node has listened for former peers long enough.
     pub has_listened: bool,
     /// Whether no earlier incarnation has been admitted.
@@ -136,7 +136,7 @@ impl Members {
         Ok(Record::read(file)?.map(|record| Self::with(file, owner, record.clone(), Some(record))))
     }
 
-    pub(super) fn with(file: &Path, owner: Owner, record: Record, saved: Option<Record>) -> Self {
+    pub(in crate::runtime) fn with(file: &Path, owner: Owner, record: Record, saved: Option<Record>) -> Self {
         Members {
             saved: Mutex::new(Some(Saved { file: file.into(), record: saved })),
             is_static: false,
@@ -410,16 +410,16 @@ impl Members {
         record.changes.members(record.founders).chain(record.leaving.into_keys()).collect()
     }
 
-    pub(super) fn record(&self) -> MutexGuard<'_, Record> {
+    pub(in crate::runtime) fn record(&self) -> MutexGuard<'_, Record> {
         lock(&self.record)
     }
 
     /// This lock is never held together with that of the record.
-    pub(super) fn live(&self) -> MutexGuard<'_, Live> {
+    pub(in crate::runtime) fn live(&self) -> MutexGuard<'_, Live> {
         lock(&self.live)
     }
 
-    pub(super) fn notify(&self) {
+    pub(in crate::runtime) fn notify(&self) {
         self.changed.send_replace(());
     }
 

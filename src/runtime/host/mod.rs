@@ -84,7 +84,6 @@ mod changes;
 mod comparison;
 mod decisions;
 mod encoding;
-mod fallback;
 mod features;
 mod founding;
 mod identity;
@@ -96,11 +95,8 @@ mod model;
 mod reconciler;
 mod record;
 mod remedy;
-mod replacement;
 mod settings;
-mod site;
 mod succession;
-mod supervisor;
 #[cfg(test)]
 mod tests;
 
@@ -112,18 +108,17 @@ pub use {
     features::Announcement,
     members::Members,
     reconciler::{Reconciler, next_configuration},
-    site::{FILE, knowing_peer},
-    supervisor::Policy,
+    record::FILE,
 };
 
+pub(super) use decisions::may_create;
+pub(super) use founding::Founding;
 pub(super) use initial_value::InitialValue;
 pub(super) use members::{Extension, View};
+pub(super) use record::{Record, Stage};
 pub(super) use remedy::Remedy;
-pub(super) use replacement::Exporter;
-pub(super) use settings::Setting;
-pub(super) use site::{Site, blocking};
+pub(super) use settings::{NotAdopted, Setting};
 pub(super) use succession::Succession;
-pub(super) use supervisor::Supervisor;
 
 pub(super) use super::env::lock;
 

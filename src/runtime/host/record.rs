@@ -9,7 +9,7 @@
 use super::Changes;
 use super::features::Features;
 use super::founding::Founding;
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::codec::Format;
 use crate::runtime::env::{self, fs};
 use crate::runtime::migrate::member_record;
@@ -22,6 +22,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 use std::path::Path;
 
+/// The usual name of the member record.
+pub const FILE: &str = "synod.members";
+
 const FORMAT: u32 = 1;
 
 const CHECKSUM: &str = "checksum";
@@ -29,7 +32,7 @@ const CHECKSUM: &str = "checksum";
 /// How far the node's first start has come.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Stage {
+pub(in crate::runtime) enum Stage {
     /// The storage may be incomplete, and no peer has seen it.
     Creating,
     /// The node has taken no step.
@@ -41,7 +44,7 @@ pub(super) enum Stage {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) struct Record {
+pub(in crate::runtime) struct Record {
     format: u32,
     #[serde(default)]
     pub stage: Stage,

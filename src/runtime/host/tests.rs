@@ -150,25 +150,3 @@ fn a_write_that_hangs_blocks_no_reader() {
     assert_eq!((members.peer_addresses().len(), members.store_of(Id::from(1))), (4, None));
     assert!(members.membership().is_some() && members.last_seen(Id::from(1)).is_none());
 }
-
-#[tokio::test(start_paused = true)]
-async fn a_start_after_a_killed_one_leaves_a_durable_directory() {
-    use crate::runtime::env::simulated::{Process, World, disk::volume};
-    use crate::runtime::{Config, store::disk::Whole};
-    for (seed, writes) in (0..48).zip((0..6).cycle()) {
-        let world = World::seeded(seed);
-        let start = || async {
-            let site = Site::new(volume(0).join("app/data"), FILE, Config::new(0, ["a:1"]), "test".into());
-            let open = async move {
-                let (_store, members) = site.open::<u8, Whole>(|_| true).ok()?;
-                site.complete(&members).ok().map(|()| members.store())
-            };
-            Process::start(&world, 0).run(Box::pin(open)).await.flatten()
-        };
-        world.faults(0, |faults| faults.crash_after_writes = Some(writes));
-        assert_eq!(start().await, None);
-        let store = start().await.unwrap();
-        world.lose_power(0);
-        assert_eq!(start().await, Some(store), "killed after {writes} writes");
-    }
-}

@@ -53,7 +53,6 @@ mod validate;
 pub(super) use crate::runtime::transport::address::is_address;
 pub use crate::runtime::transport::address::no_address;
 
-use crate::runtime::one_line::OneLine;
 use crate::runtime::record;
 use crate::runtime::transport::tcp::Settings;
 use serde::de::{DeserializeOwned, Error as _};
@@ -61,6 +60,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use std::fmt;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
+use synod_core::runtime::one_line::OneLine;
 use toml::de::DeTable;
 
 /// The configuration of a node. The [module documentation](self) shows the file format.

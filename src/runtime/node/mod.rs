@@ -87,12 +87,14 @@
 //! does not yield blocks the node, and a batch of handlers blocks the application.
 
 mod builder;
+pub(super) mod burst;
 mod calls;
 mod committer;
 pub mod config;
 mod encoding;
 mod error;
 mod handle;
+pub(super) mod hosting;
 mod inbox;
 mod indications;
 mod ledger;
@@ -113,6 +115,9 @@ pub use builder::{Builder, REQUEST_LIMIT};
 pub use config::{Bounds, Config, ConfigError, TimerConfig};
 pub use error::{CallError, Cause, Error};
 pub use handle::Handle;
+// Public for the key-value server alone.
+#[doc(hidden)]
+pub use hosting::{Policy, knowing_peer};
 pub use indications::Indications;
 pub use peers::{Peers, PeersError};
 #[doc(hidden)]

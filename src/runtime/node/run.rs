@@ -3,6 +3,7 @@
 //! One task runs the loop, and shares no state except [`Told`]. The loop takes no steps while a batch is being written.
 //! Events that arrive meanwhile form the next batch, so a slower disk produces larger batches.
 
+use super::burst;
 use super::calls::{Answer, Calls, Matcher};
 use super::committer::{Committer, Work};
 use super::error::Error;
@@ -18,9 +19,9 @@ use super::suspension::{self, Suspended, Trouble};
 use super::timers;
 use crate::event::Module;
 use crate::runtime::env::{self, Tunable, invariant};
-use crate::runtime::host::Supervisor;
+use crate::runtime::node::hosting::Supervisor;
 use crate::runtime::transport::{Counters, Inbound, Outbox};
-use crate::runtime::{Batch, Departure, burst};
+use crate::runtime::{Batch, Departure};
 use crate::step::{Input, Misuse};
 use stateright::actor::Id;
 use std::collections::BTreeMap;

@@ -12,23 +12,15 @@ const ROOT: &str = "crate::runtime";
 /// Each module may use its own layer and the earlier ones. A path belongs to the longest entry that it begins with.
 const LAYERS: &[&[&str]] = &[
     &["env"],
-    &["burst", "type_trace"],
     &["codec"],
     &["store"],
     &["transport"],
     &["record"],
     &["migrate"],
     &["host"],
-    // These parts of the host start, watch and copy a node, so they use its configuration, errors and handles.
-    &["node", "host::site", "host::supervisor", "host::replacement"],
+    &["node"],
     &["clock"],
-    &["commit"],
     &["crdt"],
-    &["dynamo"],
-    &["pbft"],
-    &["spanner"],
-    &["gfs"],
-    &["map_reduce"],
     &["replica", "replica::error", "replica::limits"],
     &["replica::values"],
     &["replica::storage"],
@@ -44,11 +36,17 @@ const LAYERS: &[&[&str]] = &[
     &["replica::start"],
     &["replica::testing"],
     &["lock"],
+    &["systems::commit"],
+    &["systems::dynamo"],
+    &["systems::pbft"],
+    &["systems::spanner"],
+    &["systems::gfs"],
+    &["systems::map_reduce"],
     &["scenario"],
 ];
 
 /// The modules whose children are in several layers. They only declare and re-export them.
-const PARENTS: [&str; 2] = ["host", "replica"];
+const PARENTS: [&str; 2] = ["replica", "systems"];
 
 /// What reaches the operating system.
 const SYSTEM: &[&str] = &[
@@ -82,8 +80,15 @@ const HARMLESS: &[&str] =
 const PATH_METHODS: &[&str] = &["canonicalize", "exists", "is_dir", "is_file", "metadata", "read_dir", "try_exists"];
 
 /// The modules that reach the system directly. The architecture page gives the reason for each.
-const EXCEPTIONS: &[&str] =
-    &["clock", "gfs", "map_reduce", "node::config::text", "record::parts", "scenario::run", "spanner"];
+const EXCEPTIONS: &[&str] = &[
+    "clock",
+    "node::config::text",
+    "record::parts",
+    "scenario::run",
+    "systems::gfs",
+    "systems::map_reduce",
+    "systems::spanner",
+];
 
 /// Returns the runtime's modules by their absolute paths, without those of tests.
 fn modules() -> BTreeMap<String, Module> {

@@ -107,7 +107,7 @@ impl Members {
     }
 
     /// Notes the nodes to which this one is connected.
-    pub(in crate::runtime::host) fn set_reachable(&self, reachable: ProcessSet) {
+    pub(in crate::runtime) fn set_reachable(&self, reachable: ProcessSet) {
         let before = std::mem::replace(&mut self.live().founding.reachable, reachable);
         if before != reachable && self.record().is_founding(self.id()) {
             self.notify();

@@ -21,4 +21,4 @@ mod list;
 mod model;
 
 pub(super) use exchange::{Hearing, Standing};
-pub(super) use list::Founding;
+pub(in crate::runtime) use list::Founding;

@@ -3,7 +3,9 @@
 use super::{Builder, in_runtime};
 use crate::event::Module;
 use crate::runtime::codec::{Format, check_postcard};
-use crate::runtime::host::{self, Members, Policy, Remedy, Setting};
+use crate::runtime::host::{self, Members, Remedy, Setting};
+use crate::runtime::node::hosting;
+use crate::runtime::node::hosting::Policy;
 use crate::runtime::node::transport_source::PortSource;
 use crate::runtime::node::{Config, ConfigError, Error, Handle, Named, OverTcp};
 use crate::runtime::store::disk::{CborChanges, Form, Whole};
@@ -91,7 +93,7 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
         directory: PathBuf,
         algorithm: String,
         tcp: Option<Tcp>,
-        adapt: impl FnOnce(&mut host::Site),
+        adapt: impl FnOnce(&mut hosting::Site),
     ) -> Result<Handle<A::Request, A::Indication>, Error> {
         let remedy = self.parts.remedy;
         let site = self.site(directory, algorithm, adapt)?;
@@ -115,7 +117,7 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
     where
         A::Storage: Patch,
     {
-        let adapt = |site: &mut host::Site| {
+        let adapt = |site: &mut hosting::Site| {
             site.founders = founders;
             site.types = Some(Format::of::<K, V>());
             site.settings = settings;
@@ -163,11 +165,11 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
         &self,
         directory: PathBuf,
         algorithm: String,
-        adapt: impl FnOnce(&mut host::Site),
-    ) -> Result<host::Site, Error> {
+        adapt: impl FnOnce(&mut hosting::Site),
+    ) -> Result<hosting::Site, Error> {
         in_runtime()?;
         self.parts.config.consistent()?;
-        let mut site = host::Site::new(directory, host::FILE, self.parts.config.clone(), algorithm);
+        let mut site = hosting::Site::new(directory, host::FILE, self.parts.config.clone(), algorithm);
         (site.founders, site.is_static, site.is_replaceable) = (0, true, self.parts.is_replaceable);
         adapt(&mut site);
         Ok(site)
@@ -236,7 +238,7 @@ fn adopt_settings(config: &mut Config, port: &Tcp) -> Result<(), ConfigError> {
 }
 
 async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>(
-    mut site: host::Site,
+    mut site: hosting::Site,
     tcp: Option<Tcp>,
     remedy: Remedy,
     check_embedded: fn(&S) -> Result<bool, String>,
@@ -248,7 +250,7 @@ async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>
     }
     let mut tcp = match tcp {
         Some(tcp) => tcp,
-        None => host::Site::bind(&site.config).await?,
+        None => hosting::Site::bind(&site.config).await?,
     };
     site.check_first_start(&mut tcp).await.map_err(|error| with_remedy(error, remedy))?;
     let open = move || {
@@ -266,7 +268,7 @@ async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>
         members.adopt_settings(take(&mut site.settings), store.found.is_some())?;
         site.complete(&members).map(|()| (store, members))
     };
-    let (store, members) = host::blocking(open).await??;
+    let (store, members) = hosting::blocking(open).await??;
     Ok((store, Arc::new(members), tcp))
 }
 

@@ -25,6 +25,7 @@ use promotion::Promotions;
 
 use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::host::Reconciler;
+use crate::runtime::node::{self, burst};
 use crate::runtime::replica::applier::Applier;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::actor::{Indication, Note, Readiness, Request};
@@ -35,7 +36,7 @@ use crate::runtime::replica::shared::call::{Action, Call, Input};
 use crate::runtime::replica::shared::{Senders, Shared};
 use crate::runtime::replica::versions::probe::Prober;
 use crate::runtime::replica::versions::program::Program;
-use crate::runtime::{Handle, burst, env, node};
+use crate::runtime::{Handle, env};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, VecDeque};
 use std::future;

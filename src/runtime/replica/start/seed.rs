@@ -6,7 +6,8 @@ use crate::consensus::replicated_log::snapshot::Header as SnapshotHeader;
 use crate::consensus::replicated_log::{
     Ballot, Durable, DurableOf, Log, Payload, Piece, Position, Sessions, Snapshot, StateMachine, compaction,
 };
-use crate::runtime::host::{Members, Site};
+use crate::runtime::host::Members;
+use crate::runtime::node::hosting::Site;
 use crate::runtime::replica::calls::handle::Replica;
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::log::engine::{Consensus, founding};

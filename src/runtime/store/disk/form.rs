@@ -1,9 +1,9 @@
 //! How the storage writes values: whole, or as changes.
 
-use crate::runtime::round_trip::{self, Misread};
 use crate::runtime::store::Patch;
 use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Serialize};
+use synod_core::runtime::round_trip::{self, Misread};
 
 /// How a [`Disk`](super::Disk) writes values of type `S`: [`Whole`] or [`Changes`].
 pub trait Form<S>: sealed::Form<S> {}

@@ -86,7 +86,7 @@ pub(in crate::runtime) use form::CborChanges;
 pub use form::{Changes, Form, Whole};
 
 use super::{History, Store};
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::env::fs::{File, Mode};
 use crate::runtime::env::invariant;
 use database::Contained;

@@ -9,7 +9,7 @@ use super::medium::LOG_FILE;
 use super::pieces::Place;
 use super::record::{Kind, Record};
 use super::{FILE, Fault, delta};
-use crate::runtime::{Encoding, codec};
+use crate::runtime::codec::{self, Encoding};
 use redb::{Database, ReadOnlyTable, ReadableDatabase, ReadableTable, TableError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

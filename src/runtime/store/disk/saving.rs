@@ -8,12 +8,13 @@ use super::pieces::{Pieces, Place};
 use super::record::{Kind, Sealed};
 use super::writing::{self, Writing};
 use super::{Disk, Fault, delta, head, journal, medium, read};
+use crate::runtime::codec::{self, Encoding};
 use crate::runtime::env::invariant::is_durable;
 use crate::runtime::env::{self, Tunable, invariant};
-use crate::runtime::{Encoding, codec, round_trip};
 use redb::Database;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use synod_core::runtime::round_trip;
 
 /// The least number of bytes of announced pieces that are written between two saves. The next save may have to wait for
 /// them.

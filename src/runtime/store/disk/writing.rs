@@ -6,11 +6,11 @@ use super::form::sealed::Form;
 use super::medium::Medium;
 use super::pieces::{Pieces, Place};
 use super::reader::decode_whole;
-use crate::runtime::Encoding;
-use crate::runtime::round_trip::read_back;
+use crate::runtime::codec::Encoding;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::collections::{HashMap, HashSet};
+use synod_core::runtime::round_trip::read_back;
 
 /// A value that is being written.
 pub(super) struct Writing<S> {

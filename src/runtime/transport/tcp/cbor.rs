@@ -4,11 +4,12 @@
 use super::frame::{self, HEADER, Oversized};
 use super::in_flight::Key;
 use super::{Error, Tcp};
+use crate::runtime::codec::Encoding;
 use crate::runtime::codec::{self, Encoder};
 use crate::runtime::transport::{Addresses, Counters, Identity, Inbound, Outbox, Transport};
-use crate::runtime::{Encoding, round_trip};
 use serde::{Serialize, de::DeserializeOwned};
 use std::sync::Arc;
+use synod_core::runtime::round_trip;
 use tokio::sync::{mpsc, watch};
 
 /// In postcard, no message that begins with an enum or a number of up to 64 bits begins like this.

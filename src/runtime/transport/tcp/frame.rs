@@ -11,15 +11,16 @@
 
 use super::in_flight::Key;
 use crate::copies;
+use crate::runtime::codec;
 use crate::runtime::env::Tunable;
 use crate::runtime::transport::size_on_wire;
-use crate::runtime::{codec, round_trip};
 use postcard::ser_flavors::Flavor;
 use serde::{Serialize, de::DeserializeOwned};
 use std::error::Error;
 use std::fmt::{self, Display, Formatter};
 use std::mem;
 use std::ops::Range;
+use synod_core::runtime::round_trip;
 
 /// The size of a frame's length prefix, in bytes.
 pub const HEADER: usize = 4;

@@ -7,7 +7,7 @@
 
 use super::handshake::{self, Failure};
 use super::wire::Answer;
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::env::BoxFuture;
 use crate::runtime::transport::counters::Refusal;
 use stateright::actor::Id;

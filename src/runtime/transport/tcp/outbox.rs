@@ -4,7 +4,7 @@ use super::frame::{self, HEADER};
 use super::in_flight::Repeats;
 use super::peers::{Peer, Shared};
 use super::{dial, handshake};
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::env::invariant;
 use crate::runtime::transport::counters::worth_telling;
 use crate::runtime::transport::{Addresses, Outbox};

@@ -3,7 +3,8 @@
 use super::{Description, Membership, Request};
 use crate::runtime::Config;
 use crate::runtime::env::{self, BoxFuture, Tunable};
-use crate::runtime::host::{Members, Site, Succession, blocking, knowing_peer};
+use crate::runtime::host::{Members, Succession};
+use crate::runtime::node::hosting::{Site, blocking, knowing_peer};
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::members::roster::Join;
 use crate::runtime::replica::shared::Shared;

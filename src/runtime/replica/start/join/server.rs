@@ -3,7 +3,7 @@
 use super::{Description, Membership, Request};
 use crate::quorum::ProcessSet;
 use crate::runtime::env::{BoxFuture, Tunable};
-use crate::runtime::host::blocking;
+use crate::runtime::node::hosting::blocking;
 use crate::runtime::replica::calls::handle::{Inputs, Replica};
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::command::Command;

@@ -12,9 +12,9 @@ pub(super) mod simulated;
 use super::medium::{LOG_FILE, PIECES_FILE};
 use super::record::Kind;
 use super::*;
-use crate::runtime::round_trip;
 use simulated::Simulated;
 use std::collections::BTreeMap;
+use synod_core::runtime::round_trip;
 
 /// A key-value store with values large enough that its journal is occasionally compacted.
 type Map = BTreeMap<u8, Vec<u8>>;

@@ -17,13 +17,14 @@
 mod settings;
 mod values;
 
-use super::host::Remedy;
-use super::node::Error;
-use super::{Config, Encoding, Handle, Node, host};
 use crate::consensus::pbft::{Keys, Machine, Pbft};
 use crate::consensus::replicated_log::{Indication, Request};
 use crate::quorum::Quorums;
+use crate::runtime::host::Remedy;
 use crate::runtime::node::ConfigError;
+use crate::runtime::node::Error;
+use crate::runtime::node::hosting;
+use crate::runtime::{Config, Encoding, Handle, Node};
 use serde::de::DeserializeOwned;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -64,7 +65,7 @@ const REMEDY: Remedy = Remedy("start it on an empty directory with pbft::open_re
 /// It also returns that error if the state machine gives other results for the saved batches than it gave before; see
 /// [`open_with_other_results`].
 ///
-/// See also [`Builder::open`](super::node::Builder::open). A running replica stops with [`Error::LostState`] only once
+/// See also [`Builder::open`](crate::runtime::node::Builder::open). A running replica stops with [`Error::LostState`] only once
 /// more than f replicas report the loss. After that error, use [`open_replacement`].
 pub async fn open<M, K>(
     process: Pbft<M, K>,
@@ -171,7 +172,7 @@ where
     );
     let (store, members, tcp) = storage.await?;
     let saved = store.found().cloned().filter(|_| is_replica);
-    let changed = host::blocking(move || replayer.last_changed_result(id.into(), &saved?)).await?;
+    let changed = hosting::blocking(move || replayer.last_changed_result(id.into(), &saved?)).await?;
     if let Some(sequence) = changed.filter(|_| changed != accepted_change) {
         let reason = format!(
             "this program gives other results than those saved in {}, last at sequence number {sequence}; start the \

@@ -14,8 +14,8 @@ const NODES: usize = 2000;
 const DEPTH: usize = 32;
 
 /// The kinds of node whose children are fields and variants.
-pub(super) const FIELDS: &str = "struct";
-pub(super) const VARIANTS: &str = "enum";
+pub(in crate::runtime) const FIELDS: &str = "struct";
+pub(in crate::runtime) const VARIANTS: &str = "enum";
 
 /// The strings that are tried in turn, for types that parse one.
 const STRINGS: [&str; 9] = [
@@ -30,7 +30,7 @@ const STRINGS: [&str; 9] = [
     "00000000-0000-4000-8000-000000000000",
 ];
 
-pub(super) struct Trace {
+pub(in crate::runtime) struct Trace {
     /// The nodes of the type by their paths.
     pub shape: BTreeMap<String, String>,
     /// Whether a part of the type needs a self-describing encoding.
@@ -38,7 +38,7 @@ pub(super) struct Trace {
 }
 
 /// Passes each sample to `visit`.
-pub(super) fn trace<T: DeserializeOwned>(mut visit: impl FnMut(T)) -> Trace {
+pub(in crate::runtime) fn trace<T: DeserializeOwned>(mut visit: impl FnMut(T)) -> Trace {
     let mut tracer = Tracer { targets: VecDeque::from([String::new()]), ..Tracer::default() };
     while tracer.shape.len() < NODES
         && let Some(target) = tracer.targets.pop_front()

@@ -25,23 +25,23 @@ mod server;
 mod staging;
 mod start;
 #[cfg(test)]
-pub(super) mod tests;
+pub(in crate::runtime) mod tests;
 
 pub use client::Client;
 pub use cluster::{Address, Cluster};
 pub use error::Error;
 pub use file::File;
-pub(super) use frame::MAGIC as RECORD_MAGIC;
+pub(in crate::runtime) use frame::MAGIC as RECORD_MAGIC;
 pub use frame::{RECORD_HEADER_BYTES, RecordId};
 pub use records::{Record, Records};
 pub use server::Server;
 pub use start::Endpoint;
 
-use super::host::micros;
-use super::{Handle, node};
 use crate::event::Module;
 use crate::replication::gfs;
 use crate::replication::group::{Group, StateOf};
+use crate::runtime::host::micros;
+use crate::runtime::{Handle, node};
 use crate::stack::Role;
 
 type Process = Group<Role<gfs::Master, Role<gfs::ChunkServer, gfs::Client>>>;

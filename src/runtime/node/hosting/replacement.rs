@@ -4,12 +4,11 @@
 //! leader's term, and has an entry that every candidate for which the member may have voted lacks. So no lost vote can
 //! decide an election, and the copy has every entry that the member has acknowledged to this leader.
 
-use super::record::{Record, Stage};
-use super::site::{FILE, LOG, failed};
-use super::{Members, blocking, micros};
+use super::site::{LOG, blocking, failed};
 use crate::consensus::raft;
 use crate::consensus::replicated_log::Durable;
 use crate::runtime::env::{Tunable, fs};
+use crate::runtime::host::{FILE, Members, Record, Stage, micros};
 use crate::runtime::node::Error;
 use crate::runtime::store::disk::{self, Form};
 use crate::runtime::store::{Disk, Owner, Patch};

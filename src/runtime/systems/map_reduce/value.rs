@@ -1,7 +1,7 @@
 //! The encoding of intermediate values: postcard, or JSON for a value that does not survive that format.
 
+use crate::runtime::codec::type_trace::trace;
 use crate::runtime::round_trip::compare;
-use crate::runtime::type_trace::trace;
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt::Display;
 use std::io;

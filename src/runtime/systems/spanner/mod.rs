@@ -55,11 +55,11 @@ pub use error::Error;
 pub use server::Server;
 pub use transaction::Transaction;
 
-use super::clock::ClockSource;
-use super::node::{Builder, Config as NodeConfig};
-use super::transport::tcp::Tcp;
-use super::{Node, Runnable};
 use crate::event::Data;
+use crate::runtime::clock::ClockSource;
+use crate::runtime::node::{Builder, Config as NodeConfig};
+use crate::runtime::transport::tcp::Tcp;
+use crate::runtime::{Node, Runnable};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::task::JoinHandle;
@@ -93,10 +93,10 @@ impl Options {
         if self.node.addresses.len() < servers {
             return Err(Error::Addresses { addresses: self.node.addresses.len(), servers });
         }
-        self.node.consistent().map_err(super::node::Error::from)?;
+        self.node.consistent().map_err(crate::runtime::node::Error::from)?;
         let tcp = match self.listener {
             Some(listener) => listener,
-            None => super::host::Site::bind(&self.node).await?,
+            None => crate::runtime::node::hosting::Site::bind(&self.node).await?,
         };
         let tcp = tcp.with_settings(self.node.transport.clone());
         Ok((Node::builder(actor).config(self.node), tcp))

@@ -37,11 +37,11 @@ pub use executor::Executor;
 pub use input::LINE_BYTES_MAX;
 pub use program::{Program, Record};
 
-use super::store::disk::Whole;
-use super::{Config, Handle, Node, node};
 use crate::batch::map_reduce::{Coordinator, Worker};
 use crate::event::Module;
 use crate::link::fair_loss::FairLossLinks;
+use crate::runtime::store::disk::Whole;
+use crate::runtime::{Config, Handle, Node, node};
 use crate::stack::{Both, Role};
 use data::{Attempt, Data, Plan};
 use std::io;

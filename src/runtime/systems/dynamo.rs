@@ -17,12 +17,12 @@
 
 mod listing;
 
-use super::host::{Remedy, Setting};
-use super::node::{self, CallError, Peers};
-use super::{Config, Handle, Node};
 use crate::event::Data;
 use crate::replication::dynamo::{self, Context, Dynamo, Indication, Request, Status};
 use crate::runtime::env;
+use crate::runtime::host::{Remedy, Setting};
+use crate::runtime::node::{self, CallError, Peers};
+use crate::runtime::{Config, Handle, Node};
 use crate::stack::Either;
 use listing::WithListing;
 use serde::{Serialize, de::DeserializeOwned};
@@ -38,7 +38,7 @@ pub type Error = CallError<dynamo::Error>;
 
 /// The client of a Dynamo node in this process. Clones share the node, which stops when the last one is dropped.
 ///
-/// Keys and values are stored as peers will decode them, also on this node. [`ByEncoding`](super::ByEncoding) wraps
+/// Keys and values are stored as peers will decode them, also on this node. [`ByEncoding`](crate::runtime::ByEncoding) wraps
 /// types without `Ord` or `Hash`, such as `f64`.
 ///
 /// If the future of a write is dropped, the write may still take effect.

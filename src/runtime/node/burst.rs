@@ -9,7 +9,7 @@ use tokio::task::yield_now;
 const MAX_YIELDS: Tunable<usize> = Tunable::new("burst yields", 4, 0..=8);
 
 /// Lets the ready tasks run while they raise the number of `queued` inputs. It never waits for time to pass.
-pub(super) async fn gather(queued: impl Fn() -> usize) {
+pub(in crate::runtime) async fn gather(queued: impl Fn() -> usize) {
     for _ in 0..MAX_YIELDS.get() {
         let before = queued();
         yield_now().await;

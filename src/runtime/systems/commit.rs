@@ -12,7 +12,7 @@
 //! # }
 //! ```
 //!
-//! Each function creates its directory at the first start, and fails like [`open`](super::node::Builder::open). For
+//! Each function creates its directory at the first start, and fails like [`open`](crate::runtime::node::Builder::open). For
 //! other settings, call `Node::builder(process).config(config).open_as::<Changes>(directory, name)`.
 //!
 //! Each algorithm's `process` function returns that actor, as `examples/bank.rs` shows. `TwoPhase`, `PaxosCommit` and
@@ -21,13 +21,14 @@
 //! the changes that its scalable form saves. `Sharded::with_status` also lets a client ask whether a transaction has
 //! committed, even after its coordinator has restarted.
 
-use super::codec::Format;
-use super::host::{Setting, Site};
-use super::node::Error;
-use super::store::disk::Changes;
-use super::{Config, Handle, Node};
 use crate::commit::{Indication, Request, paxos_commit, two_phase};
 use crate::event::Data;
+use crate::runtime::codec::Format;
+use crate::runtime::host::Setting;
+use crate::runtime::node::Error;
+use crate::runtime::node::hosting::Site;
+use crate::runtime::store::disk::Changes;
+use crate::runtime::{Config, Handle, Node};
 use crate::transaction::two_phase_locking::{self, Control};
 use crate::transaction::{Ended, Placement, Submit};
 use serde::{Serialize, de::DeserializeOwned};

@@ -1,12 +1,12 @@
 //! The tasks that a host runs beside its node: they admit it, keep its peers and its record up to date, and watch its
 //! files.
 
+use super::Site;
 use super::fallback::Fallback;
-use super::record::Stage;
-use super::{Members, Remedy, Site, lock};
 use crate::quorum::ProcessSet;
 use crate::runtime::Config;
 use crate::runtime::env::{self, Tunable, fs, thread::spawn_blocking};
+use crate::runtime::host::{Members, Remedy, Stage, lock};
 use crate::runtime::node::Peers;
 use crate::runtime::store::disk;
 use crate::runtime::transport::Counters;

@@ -6,7 +6,8 @@ use super::{Address, Client, Cluster, Error, NodeHandle, NodeState, Process, Ser
 use crate::replication::gfs;
 use crate::replication::group::{Group, Layout, Storage};
 use crate::runtime::clock::ClockSource;
-use crate::runtime::host::{Exporter, Remedy, Site};
+use crate::runtime::host::Remedy;
+use crate::runtime::node::hosting::{Exporter, Site};
 use crate::runtime::store::disk::{Changes, sync_parent};
 use crate::runtime::store::{Disk, Store as _};
 use crate::runtime::transport::tcp::Tcp;

@@ -3,14 +3,12 @@
 //! The directory holds the member record, and the storage in `log/`. The record is written first, and says whether the
 //! storage is complete, which makes the creation atomic.
 
-use super::decisions::may_create;
-use super::founding::Founding;
-use super::record::{Record, Stage};
-use super::settings::NotAdopted;
-use super::{Changes, Extension, Members, Setting, Succession, micros};
 use crate::runtime::Config;
 use crate::runtime::codec::Format;
 use crate::runtime::env::{self, Tunable, fs, thread};
+use crate::runtime::host::{
+    Changes, Extension, FILE, Founding, Members, NotAdopted, Record, Setting, Stage, Succession, may_create, micros,
+};
 use crate::runtime::node::{ConfigError, Error};
 use crate::runtime::store::disk::{self, Fault, Form, sync_parent};
 use crate::runtime::store::{Disk, Owner};
@@ -22,9 +20,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::mpsc;
-
-/// The usual name of the member record.
-pub const FILE: &str = "synod.members";
 
 /// The name of the storage's directory within the node's.
 pub(super) const LOG: &str = "log";
@@ -356,4 +351,32 @@ where
     T: Send + 'static,
 {
     thread::spawn_blocking(work).await.map_err(Error::Panicked)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::runtime::env::simulated::{Process, World, disk::volume};
+    use crate::runtime::host::FILE;
+    use crate::runtime::store::disk::Whole;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_start_after_a_killed_one_leaves_a_durable_directory() {
+        for (seed, writes) in (0..48).zip((0..6).cycle()) {
+            let world = World::seeded(seed);
+            let start = || async {
+                let site = Site::new(volume(0).join("app/data"), FILE, Config::new(0, ["a:1"]), "test".into());
+                let open = async move {
+                    let (_store, members) = site.open::<u8, Whole>(|_| true).ok()?;
+                    site.complete(&members).ok().map(|()| members.store())
+                };
+                Process::start(&world, 0).run(Box::pin(open)).await.flatten()
+            };
+            world.faults(0, |faults| faults.crash_after_writes = Some(writes));
+            assert_eq!(start().await, None);
+            let store = start().await.unwrap();
+            world.lose_power(0);
+            assert_eq!(start().await, Some(store), "killed after {writes} writes");
+        }
+    }
 }
