@@ -4,9 +4,7 @@ use crate::cluster::{Cluster, bounded, until_some};
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use std::time::Duration;
-use synod::runtime::replica::{
-    Engine, Error, MemoryStateMachine, Options, Outcome, Replicated, Role, Sandbox, Session,
-};
+use synod::runtime::replica::{Engine, Error, MemoryStateMachine, Options, Replicated, Role, Sandbox, Session};
 use tokio::time::{sleep, timeout};
 
 /// The sum of each name, and the indices of all commands.

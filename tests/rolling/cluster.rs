@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::TcpStream;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 use std::{env, thread};
 use synod_test_support::blocking::until;
-use synod_test_support::od;
 use synod_test_support::ports::free_address;
+use synod_test_support::{earlier, od};
 use tempfile::TempDir;
 
 /// How long a request may take, with its retries. Unoptimized nodes share the machine with other tests.
@@ -83,10 +83,10 @@ impl Cluster {
         }
     }
 
-    /// Returns the stopped cluster of three that 5302dc45 has founded. It stores its values in postcard.
-    pub fn in_postcard(kind: &'static str) -> Self {
+    /// Returns the stopped cluster of three that 5302dc45 has founded as `case`. It stores its values in postcard.
+    pub fn in_postcard(kind: &'static str, case: &str) -> Self {
         let cluster = Cluster::new(kind, 3);
-        let fixture = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/earlier/5302dc45").join(kind);
+        let fixture = earlier::root().join("5302dc45").join(case);
         od::restore(&fixture, cluster.directory.path());
         cluster
     }

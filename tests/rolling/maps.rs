@@ -36,7 +36,7 @@ fn a_cluster_of_the_last_release_is_upgraded_and_rolled_back() {
 #[test]
 #[ignore = "needs a build of the last release"]
 fn a_cluster_in_postcard_is_upgraded_and_rolled_back() {
-    let mut trial = Trial::start(Cluster::in_postcard("map"));
+    let mut trial = Trial::start(Cluster::in_postcard("map", "crdt/map"));
     for build in [Build::New, Build::Old] {
         trial.replace(0, build, Cluster::stop);
         trial.replace(1, build, Cluster::kill);

@@ -19,7 +19,7 @@ fn a_cluster_of_the_last_release_is_upgraded_and_rolled_back() {
 #[test]
 #[ignore = "needs a build of the last release"]
 fn a_cluster_in_postcard_is_upgraded_and_rolled_back() {
-    let mut cluster = Cluster::in_postcard("replica");
+    let mut cluster = Cluster::in_postcard("replica", "replica/postcard");
     cluster.start(&[0, 1, 2], Build::Old);
     assert_eq!(cluster.must(0, "encoding-is-cbor"), [0]);
     roll(cluster, &Vec::from_iter(0..42));

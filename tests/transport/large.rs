@@ -5,7 +5,6 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 use synod::runtime::transport::counters::Refusal;
 use synod::runtime::transport::tcp::{Settings, Tcp};
 use tokio::io::AsyncWriteExt;
-use tokio::net::TcpListener;
 
 const _: () = {
     const fn is_unwind_safe<T: UnwindSafe + RefUnwindSafe>() {}

@@ -28,7 +28,11 @@ const HELLO: &[u8] = b"SYNOD\n\0\x02\0,\x95\0test\x0000000002e35b8480\0\
 fn lease(release: &str, engine: Engine) -> Option<u64> {
     match (release, engine) {
         ("2b2d7bf", _) | (_, Engine::Abd) => None,
-        //LEASES
+        ("8e0ae24", _) => Some(7),
+        ("28eb5bf0", Engine::Raft) => Some(1799178677160143),
+        ("28eb5bf0", Engine::Paxos) => Some(1799178680232798),
+        ("5302dc45", Engine::Raft) => Some(1799178684736649),
+        ("5302dc45", Engine::Paxos) => Some(1799178687389022),
         ("d3515266", Engine::Raft) => Some(1799076831095529),
         ("d3515266", Engine::Paxos) => Some(1799076833936337),
         ("11b429ca", Engine::Raft) => Some(1799176127893034),

@@ -9,7 +9,7 @@ use synod::transaction::two_phase_locking::Locking;
 use synod::transaction::{Placement, Submit, Transaction};
 
 /// Votes yes whenever it is asked, and returns the next decision with the number of its transaction.
-async fn next_decision(node: &Handle<Request, Indication>) -> (u64, Decision) {
+pub async fn next_decision(node: &Handle<Request, Indication>) -> (u64, Decision) {
     loop {
         match node.indications().next().await.unwrap() {
             Indication::Prepare { transaction } => {

@@ -10,6 +10,7 @@ mod dynamo;
 mod files;
 mod fixtures;
 mod keys;
+mod layers;
 mod ledger;
 mod lists;
 mod locks;

@@ -32,7 +32,7 @@ fn replays<A: Runnable<Storage: Patch>>(case: Case, actor: impl Fn(usize) -> A) 
     assert_eq!(records.nodes.len(), 1);
     let replayed = replay_with(&records.nodes[0], actor, Saving::changes()).unwrap();
     assert_eq!((replayed.unjudged, replayed.difference), (0, None));
-    assert_eq!((replayed.lives as usize, replayed.steps as usize), (count(case, "start"), steps(case)));
+    assert_eq!((replayed.lives, replayed.steps as usize), (count(case, "start"), steps(case)));
 }
 
 pub async fn raft(case: Case) {
@@ -54,14 +54,19 @@ pub async fn abd(case: Case) {
 /// Two nodes from `Builder::open` recorded whole values. Node 0 proposed a value, both were shut down and restarted,
 /// and node 1 proposed another.
 pub async fn paxos(case: Case) {
+    of_two_nodes(case, |processes| Paxos::<Value, _>::new(Majority::new(processes)), 2);
+}
+
+/// Replays the recordings of two nodes with this number of incarnations each, and merges them.
+pub fn of_two_nodes<A: Runnable>(case: Case, actor: fn(usize) -> A, incarnations: usize) {
     let mut histories = Vec::new();
     let mut replayed_steps = 0;
     for node in &Records::open([case.source()]).unwrap().nodes {
-        let (replayed, history) = history(node, |processes| Paxos::<Value, _>::new(Majority::new(processes))).unwrap();
-        assert_eq!((replayed.lives, replayed.unjudged, replayed.difference), (2, 0, None));
+        let (replayed, history) = history(node, actor).unwrap();
+        assert_eq!((replayed.lives, replayed.unjudged, replayed.difference), (incarnations, 0, None));
         replayed_steps += replayed.steps as usize;
         histories.push(history);
     }
     assert_eq!(replayed_steps, steps(case));
-    assert_eq!(merge(&histories).unwrap().crashes, 2);
+    assert_eq!(merge(&histories).unwrap().crashes, 2 * (incarnations - 1));
 }

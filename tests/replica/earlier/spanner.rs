@@ -36,3 +36,10 @@ pub async fn shard<V: Storable>(case: Case, servers: usize, mut stored: Vec<(u8,
         }
     }
 }
+
+/// This is why only an operator converts a cluster to CBOR. The fixture has a `u32` of 300, and no record of its type.
+#[tokio::test]
+async fn postcard_without_a_record_of_types_is_misread_by_another_type() {
+    let case = Case { release: "5302dc45", handle: "spanner", name: "postcard" };
+    crate::cluster::bounded(shard::<i32>(case, 3, vec![(1, 150)])).await;
+}

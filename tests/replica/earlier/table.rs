@@ -76,12 +76,16 @@ table! {
         wrapped: of_11b429ca => [storage::wrapped_ring()];
         raft: of_2b2d7bf => [storage::raft_store()];
         abd: of_2b2d7bf => [storage::abd_store()];
+        rounds: of_8e0ae24 => [layers::rounds_storage()];
+        paxos_commit: of_8e0ae24 => [layers::commit_storage()];
     }
     recordings since of_2b2d7bf {
         raft: of_2b2d7bf, of_8e0ae24, of_28eb5bf0, of_5302dc45, of_d3515266, of_11b429ca => [recordings::raft()];
         abd: of_2b2d7bf, of_8e0ae24, of_28eb5bf0, of_5302dc45, of_d3515266, of_11b429ca => [recordings::abd()];
         multi_paxos: of_8e0ae24, of_28eb5bf0, of_5302dc45, of_d3515266, of_11b429ca => [recordings::multi_paxos()];
         paxos: of_d3515266, of_11b429ca => [recordings::paxos()];
+        rounds: of_8e0ae24 => [layers::rounds_recording()];
+        paxos_commit: of_8e0ae24 => [layers::commit_recording()];
     }
     key_value since of_2b2d7bf {
         raft: of_2b2d7bf, of_8e0ae24, of_28eb5bf0, of_5302dc45, of_d3515266, of_11b429ca => the_server;
