@@ -32,6 +32,10 @@ pub fn reach(text: &str) -> Result<usize, String> {
 
 /// Parses an amount of memory, such as `2GiB` or `500MB`, and returns it in bytes.
 pub fn memory(text: &str) -> Result<u64, String> {
+    // A bare 512 would be a limit of 512 bytes, which no user means.
+    if !text.contains(char::is_alphabetic) {
+        return Err("missing unit: use KiB, MiB or GiB".to_string());
+    }
     let size = text.parse::<ByteSize>().map_err(|_| "must be a number with a unit, such as KiB, MiB or GiB")?;
     match size.as_u64() {
         0 => Err("must be greater than 0".to_string()),
@@ -109,7 +113,7 @@ mod tests {
         for text in ["", "-1", "0x7", "1.5", "dice", "18446744073709551616"] {
             assert!(whole(text).is_err(), "{text}");
         }
-        for text in ["", "7 apples", "9999999999GiB", "-4GiB", "nanGiB", "infGiB", "1e9GiB", "GiB", "1.2.3GiB"] {
+        for text in ["", "7", "7 apples", "9999999999GiB", "-4GiB", "nanGiB", "infGiB", "1e9GiB", "GiB", "1.2.3GiB"] {
             assert!(memory(text).is_err(), "{text}");
         }
         for text in ["", "soon", "5x", "1h 30", "-1s", "99999999h", "1e400s"] {
