@@ -33,11 +33,13 @@ impl fmt::Display for Difference {
 /// The placeholder for a missing value.
 const NOTHING: &str = "nothing";
 
-/// Returns the first output that differs, with its recorded and replayed values.
+/// Returns the first output that differs, with its recorded and replayed values. `is_armed` says whether the timer with
+/// this `Debug` form is armed after the replayed step.
 pub(super) fn between<S>(
     recorded: &Out<Box<RawValue>, Box<RawValue>, Box<RawValue>>,
     came: &Out<String, String, String>,
     comparison: Comparison<S>,
+    is_armed: &dyn Fn(&str) -> bool,
 ) -> Option<(String, String, String)> {
     let text = |value: &RawValue| value.get().to_string();
     let [recorded_change, change] = [&recorded.changed, &came.changed].map(|change| change.as_deref().map(text));
@@ -51,18 +53,43 @@ pub(super) fn between<S>(
     let sent = recorded.sent.iter().map(|sent| message(sent.to, sent.number, sent.message.get()));
     let sent = items("sent", sent, came.sent.iter().map(|sent| message(sent.to, sent.number, &sent.message)));
     let told = || items("told", recorded.told.iter().map(|told| text(told)), came.told.iter().cloned());
-    let change = |change: &String| if comparison.durations { change.clone() } else { without_duration(change) };
-    // Reports of recovery affect no process, and recordings of earlier releases lack them.
-    let [recorded, came] =
-        [&recorded.changes, &came.changes].map(|all| all.iter().filter(|it| !it.contains(r"\0recovery ")));
-    let changes = || items("changes", recorded.map(change), came.map(change));
+    let changes = || changes(&recorded.changes, &came.changes, comparison.durations, is_armed);
     sent.or_else(|| told().filter(|_| comparison.indications)).or_else(changes)
+}
+
+/// Returns the first difference in the changes to timers and choices.
+fn changes(
+    recorded: &[String],
+    came: &[String],
+    compares_durations: bool,
+    is_armed: &dyn Fn(&str) -> bool,
+) -> Option<(String, String, String)> {
+    if recorded == came {
+        return None;
+    }
+    // An actor may have stopped setting a timer that it cancels in the same step. The outcome is the same.
+    let is_off_in_both = |timer: &str| {
+        let last = recorded.iter().rfind(|change| timer_of(change) == Some(timer));
+        last.is_some_and(|change| change.starts_with("CancelTimer(")) && !is_armed(timer)
+    };
+    // Reports of recovery affect no process, and recordings of earlier releases lack them.
+    let matters = |change: &&String| !change.contains(r"\0recovery ") && !timer_of(change).is_some_and(is_off_in_both);
+    let compared = |change: &String| if compares_durations { change.clone() } else { without_duration(change) };
+    items("changes", recorded.iter().filter(matters).map(compared), came.iter().filter(matters).map(compared))
+}
+
+/// Returns the timer that a change sets or cancels.
+fn timer_of(change: &str) -> Option<&str> {
+    match change.strip_prefix("SetTimer(") {
+        Some(arguments) => arguments.rsplit_once(", ").map(|(timer, _)| timer),
+        None => change.strip_prefix("CancelTimer(")?.strip_suffix(')'),
+    }
 }
 
 /// "SetTimer(Retransmit, 100ms..200ms)" as "SetTimer(Retransmit)".
 fn without_duration(change: &str) -> String {
-    let timer = change.strip_prefix("SetTimer(").and_then(|set| set.rsplit_once(", "));
-    timer.map_or_else(|| change.to_string(), |(timer, _)| format!("SetTimer({timer})"))
+    let timer = timer_of(change).filter(|_| change.starts_with("SetTimer("));
+    timer.map_or_else(|| change.to_string(), |timer| format!("SetTimer({timer})"))
 }
 
 fn message(to: usize, number: u64, text: &str) -> String {
@@ -88,4 +115,24 @@ fn items(
 
 pub(super) fn or_nothing(text: Option<String>) -> String {
     text.unwrap_or_else(|| NOTHING.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::changes;
+
+    fn differ(recorded: &[&str], came: &[&str], is_armed: bool) -> bool {
+        let [recorded, came] = [recorded, came].map(|list| Vec::from_iter(list.iter().map(ToString::to_string)));
+        changes(&recorded, &came, true, &|_| is_armed).is_some()
+    }
+
+    #[test]
+    fn a_cancelled_timer_differs_only_if_the_outcome_does() {
+        let set = "SetTimer(Retry(1, 2), 1s..2s)";
+        let cancel = "CancelTimer(Retry(1, 2))";
+        assert!(!differ(&[set, cancel], &[], false));
+        assert!(differ(&[set, cancel], &[], true));
+        assert!(differ(&[cancel, set], &[], false));
+        assert!(differ(&[], &[cancel], false));
+    }
 }

@@ -158,7 +158,9 @@ impl<A: Runnable> Living<A> {
             (Some(out), Ok(effects)) => {
                 let changed = self.changed(&effects, out, recorded.place)?;
                 let texts = words::texts::<A>(&words::out(&effects, self.sent, changed), recorded.packed);
-                match between(out, &texts, self.comparison) {
+                let armed = || self.core.iter().flat_map(Core::armed);
+                let is_armed = |shown: &str| armed().any(|timer| format!("{timer:?}") == shown);
+                match between(out, &texts, self.comparison, &is_armed) {
                     Some((about, recorded, came)) => Err(differs(&about, recorded, came)),
                     None => Ok(Some(effects)),
                 }
