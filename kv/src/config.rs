@@ -147,8 +147,8 @@ fn data_directory(file: &Path, path: &Path, node: &Config) -> Result<PathBuf, St
         return Ok(data);
     }
     Err(format!(
-        "data: {path:?} is relative to this file, and {} does not exist, but the working directory has the node's store \
-         under that name; move the store, or write its full path",
+        "data: {path:?} is relative to this file, and {} does not exist, but the working directory has the node's \
+         store under that name; move the store, or write its full path",
         data.display()
     ))
 }

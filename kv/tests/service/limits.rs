@@ -12,7 +12,7 @@ const PLACES: usize = 4;
 
 /// Starts a node with few slots and a short client timeout.
 fn strict() -> (Nodes, SocketAddr) {
-    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| format!("connections = {PLACES}\npatience = 0.5\n"));
+    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| format!("connections = {PLACES}\nclient_timeout = 0.5\n"));
     let address = nodes.addresses()[0];
     (nodes, address)
 }

@@ -4,7 +4,8 @@
 //! A node on postcard refuses its own application's values that need CBOR, and writes those of its peers in CBOR.
 //!
 //! Only an operator converts a directory. Releases before d3515266 recorded no types, so postcard that a changed type
-//! misreads cannot be detected. A conversion would store the wrong values permanently, where postcard keeps their bytes.
+//! misreads cannot be detected. A conversion would store the wrong values permanently, where postcard keeps their
+//! bytes.
 
 use super::Members;
 use super::record::{Record, Stage};

@@ -132,7 +132,10 @@ fn gossip_changes_the_peers_but_not_the_members() {
     assert_eq!(behind.list().1, addresses(&[1, 2, 3]));
     behind.learn(&changes(10, &[(1, 8), (2, 0), (3, 0), (4, 5)]));
     let view = |founders, id, address| {
-        format!(r#"{{"founders": {founders}, "version": 99, "changes": {{"{id}": "{address}"}}, "leaving": {{}}}}"#)
+        let changes = serde_json::json!({ format!("{id}"): address });
+        let gone = ProcessSet::new();
+        serde_json::json!({"founders": founders, "version": 99, "changes": changes, "leaving": {}, "gone": gone})
+            .to_string()
     };
     for invalid in [String::new(), view(2, 1, "a:9"), view(3, 64, "a:9"), view(3, 1, "nowhere")] {
         behind.merge_membership(Id::from(3), invalid.as_bytes());

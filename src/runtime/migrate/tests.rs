@@ -99,7 +99,7 @@ impl Fixture {
     async fn install(self, world: &Arc<World>) {
         let name = match self {
             Fixture::OfThree => "5302dc45/replica/postcard",
-            Fixture::Single => "28eb5bf0/replica/raft_memory",
+            Fixture::Single => "28eb5bf0/replica/single_raft_memory",
         };
         let real = tempfile::tempdir().unwrap();
         od::restore(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/earlier").join(name), real.path());

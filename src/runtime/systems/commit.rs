@@ -12,8 +12,9 @@
 //! # }
 //! ```
 //!
-//! Each function creates its directory at the first start, and fails like [`open`](crate::runtime::node::Builder::open). For
-//! other settings, call `Node::builder(process).config(config).open_as::<Changes>(directory, name)`.
+//! Each function creates its directory at the first start, and fails like
+//! [`open`](crate::runtime::node::Builder::open). For other settings, call
+//! `Node::builder(process).config(config).open_as::<Changes>(directory, name)`.
 //!
 //! Each algorithm's `process` function returns that actor, as `examples/bank.rs` shows. `TwoPhase`, `PaxosCommit` and
 //! `Sharded` are reference versions, whose steps take time linear in the open transactions. To upgrade a node that runs

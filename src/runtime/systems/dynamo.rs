@@ -38,8 +38,8 @@ pub type Error = CallError<dynamo::Error>;
 
 /// The client of a Dynamo node in this process. Clones share the node, which stops when the last one is dropped.
 ///
-/// Keys and values are stored as peers will decode them, also on this node. [`ByEncoding`](crate::runtime::ByEncoding) wraps
-/// types without `Ord` or `Hash`, such as `f64`.
+/// Keys and values are stored as peers will decode them, also on this node. [`ByEncoding`](crate::runtime::ByEncoding)
+/// wraps types without `Ord` or `Hash`, such as `f64`.
 ///
 /// If the future of a write is dropped, the write may still take effect.
 #[derive(Clone)]

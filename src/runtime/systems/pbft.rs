@@ -65,8 +65,8 @@ const REMEDY: Remedy = Remedy("start it on an empty directory with pbft::open_re
 /// It also returns that error if the state machine gives other results for the saved batches than it gave before; see
 /// [`open_with_other_results`].
 ///
-/// See also [`Builder::open`](crate::runtime::node::Builder::open). A running replica stops with [`Error::LostState`] only once
-/// more than f replicas report the loss. After that error, use [`open_replacement`].
+/// See also [`Builder::open`](crate::runtime::node::Builder::open). A running replica stops with [`Error::LostState`]
+/// only once more than f replicas report the loss. After that error, use [`open_replacement`].
 pub async fn open<M, K>(
     process: Pbft<M, K>,
     config: Config,

@@ -52,7 +52,7 @@ pub fn entries(count: u64) -> Vec<Entry> {
     (0..count).map(|number| Entry { number, version: u32::from(number >= 10) }).collect()
 }
 
-fn in_version_1(options: Options) -> Options {
+pub fn in_version_1(options: Options) -> Options {
     let up = |OldCommand(number, _)| Command::Converted(number);
     options.upgrade(Upgrade::to(1).commands(up, |_| None)).timeout(Duration::from_secs(300))
 }

@@ -7,13 +7,13 @@
 
 use super::dynamo::open_dynamo;
 use super::fixtures::{Fixture, source};
-use super::ledger::{self, Handle, Machine, entries, push};
+use super::ledger::{self, Handle, Ledger, Machine, entries, push};
 use super::replicas::ENTRIES;
 use crate::cluster::free_address;
 use serde_json::{Value, json};
 use std::time::Duration;
 use synod::runtime::crdt::Map;
-use synod::runtime::replica::{Engine, Error, Options};
+use synod::runtime::replica::{Engine, Error, Options, Replicated};
 use synod_test_support::od;
 use synod_test_support::wait::{soon, until_async};
 use tokio::io::{self, AsyncRead, AsyncReadExt, AsyncWriteExt};
@@ -241,7 +241,8 @@ async fn a_replica_refuses_a_peer_before_0_1_1_and_its_errors_say_how_to_upgrade
     for handshake in [introduced, unintroduced] {
         let fixture = Fixture::new(RELEASE, "replica/raft_memory", 2);
         let options = Options::from_config(fixture.path(1), fixture.config(1, None));
-        let follower = ledger::open_in_memory(options.timeout(Duration::from_millis(100))).await;
+        let options = ledger::in_version_1(options).timeout(Duration::from_millis(100));
+        let follower = Replicated::open(Ledger::default(), options).await.unwrap();
         let mut connection = TcpStream::connect(&fixture.addresses[1]).await.unwrap();
         connection.write_all(&handshake).await.unwrap();
         soon(until_async(async || follower.read(()).await.unwrap_err().to_string().contains(ADVICE))).await;

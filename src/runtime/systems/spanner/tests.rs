@@ -153,7 +153,7 @@ struct User {
 }
 
 #[tokio::test]
-async fn a_value_that_needs_names_is_refused_in_postcard_and_survives_snapshots_in_cbor() {
+async fn a_value_that_needs_names_survives_snapshots_in_any_directory() {
     let (directory, addresses) = (tempfile::tempdir().unwrap(), [(); 2].map(|()| free_address()));
     let start = async |name, encoding| {
         let options =
@@ -164,13 +164,12 @@ async fn a_value_that_needs_names_is_refused_in_postcard_and_survives_snapshots_
         (server, Client::<u8, User>::start(config(1), options(1).listener(listener)).await.unwrap())
     };
     let user = User { email: None, photo: "x".repeat(256 << 10) };
-    Server::create::<u8, User>(&config(1), &NodeConfig::new(0, &addresses), directory.path().join("old")).unwrap();
-    let (server, client) = start("old", None).await;
-    let refusal = client.begin().await.unwrap().write(0, user.clone()).await.unwrap_err();
-    assert!(refusal.to_string().contains("uses postcard"), "{refusal}");
-    server.shutdown().await.unwrap();
+    for name in ["postcard", "converted"] {
+        Server::create::<u8, User>(&config(1), &NodeConfig::new(0, &addresses), directory.path().join(name)).unwrap();
+    }
 
-    for (name, encoding, keys) in [("old", Some(crate::runtime::Encoding::Cbor), 1), ("new", None, 24)] {
+    let cbor = Some(crate::runtime::Encoding::Cbor);
+    for (name, encoding, keys) in [("postcard", None, 24), ("converted", cbor, 1), ("new", None, 24)] {
         let (server, client) = start(name, encoding).await;
         for key in 0..keys {
             client.run(async |transaction| transaction.write(key, user.clone()).await).await.unwrap();

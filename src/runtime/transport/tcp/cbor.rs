@@ -43,8 +43,8 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for CborTcp 
     }
 }
 
-/// Prefers `encoding`. A node on postcard must pass on its peers' values that need CBOR, and actors bound their messages
-/// without counting the names that CBOR adds.
+/// Prefers `encoding`. A node on postcard must pass on its peers' values that need CBOR, and actors bound their
+/// messages without counting the names that CBOR adds.
 fn encode<W>(encoding: Encoding, number: u64, message: &W, limit: usize, frame: &mut Vec<u8>) -> Encoded
 where
     W: Serialize + DeserializeOwned,

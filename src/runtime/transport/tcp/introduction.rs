@@ -3,7 +3,8 @@
 //!
 //! The dialing node offers one in its [handshake](super::handshake), which a node without a host ignores. If the
 //! accepting node takes the offer, each sends its introduction as a length (four bytes, big-endian) and bytes, and the
-//! handshake continues. An introduction also announces the [features](crate::runtime::host::Announcement) of its sender.
+//! handshake continues. An introduction also announces the [features](crate::runtime::host::Announcement) of its
+//! sender.
 
 use super::handshake::{self, Failure};
 use super::wire::Answer;

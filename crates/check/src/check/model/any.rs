@@ -7,7 +7,8 @@ use crate::check::report::{Report, Walks};
 use crate::check::selection::Scope;
 use crate::system::{Kind, TraceStep};
 
-/// A stateright model without its types, as [`check_model`](super::check_model) takes it. Implemented for every model that qualifies.
+/// A stateright model without its types, as [`check_model`](super::check_model) takes it. Implemented for every model
+/// that qualifies.
 pub trait AnyModel: Sync {
     /// Returns the report, and for each property the path of the run that decides it.
     #[doc(hidden)]
