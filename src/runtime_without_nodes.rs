@@ -1,6 +1,6 @@
 //! Deterministic simulation, and replay of recordings. The feature `runtime` adds the nodes.
 
-// Released programs find the simulation under `runtime`, so that module needs this second definition.
+// The simulation is under `runtime` with and without nodes, so that module needs this second definition.
 
 #[doc(inline)]
 pub use synod_check::runtime::{replay, simulation};

@@ -22,16 +22,16 @@ mod text;
 
 pub use status::{PeerStatus, Status};
 
+use super::env;
 use super::env::{Tunable, fs, invariant};
 use super::host::{Members, Remedy, Setting};
 use super::node::{self, CallError};
 use super::transport::tcp::{CborTcp, Fingerprints, Tcp};
-use super::{Config, Handle, Node, env};
 use crate::broadcast::durable_causal::{self, DurableCausal};
 use crate::crdt::last_writer::{LastWriter, Write};
 use crate::crdt::{Mergeable, Put, Refusal, Versioned};
 use crate::event::Data;
-use crate::runtime::node::hosting;
+use crate::runtime::node::{Config, Handle, Node, hosting};
 use crate::stack::Either;
 use crate::time::lamport::Timestamp;
 use crate::time::vector::VectorClock;

@@ -4,7 +4,6 @@ use super::config::Pace;
 use super::machine::Clocks;
 use super::packets::{self, Problem};
 use super::{Error, LONGEST_SLEEP, NtpConfig, Status};
-use crate::runtime::Core;
 use crate::step::Input;
 use crate::time::clock::Reading;
 use crate::time::ntp::{Arrival, Client, Indication, Message, Origin, Request, ServerTime, Time, Unsynchronized};
@@ -13,6 +12,7 @@ use std::fmt;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
+use synod_core::runtime::Core;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 

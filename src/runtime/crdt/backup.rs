@@ -4,10 +4,11 @@
 //! Numbers are little-endian. The ID becomes the identity of a cluster that is restored from the file.
 
 use crate::crdt::Mergeable;
+use crate::runtime::codec;
+use crate::runtime::codec::Encoding;
 use crate::runtime::env::{self, fs, invariant};
 use crate::runtime::node::Error;
 use crate::runtime::store::disk::replace_file;
-use crate::runtime::{Encoding, codec};
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt::Display;
 use std::io::Write;

@@ -4,8 +4,7 @@
 //! ever, with an equal version. And updates are delivered in order, so a peer that cannot read one gets no later one.
 
 use crate::crdt::{Dot, Mergeable, Refusal};
-use crate::runtime::Encoding;
-use crate::runtime::codec::{self, Shape};
+use crate::runtime::codec::{self, Encoding, Shape};
 use crate::runtime::host::{InitialValue, Members};
 use serde::{Serialize, de::DeserializeOwned};
 

@@ -2,9 +2,8 @@
 
 use crate::mutex::{Indication, Request};
 use crate::replication::group;
-use crate::runtime::Handle;
 use crate::runtime::env;
-use crate::runtime::node::Error;
+use crate::runtime::node::{Error, Handle};
 use tokio::sync::{mpsc, oneshot};
 
 /// The way back to a caller of [`Lock::acquire`].

@@ -10,11 +10,12 @@ use super::suspension::{Failing, Trouble, Unresponsive};
 use crate::event::Module;
 use crate::runtime::env::{self, Tunable, thread};
 use crate::runtime::record::Tape;
-use crate::runtime::{Batch, Store};
+use crate::runtime::store::Store;
 use std::sync::Arc;
 use std::sync::mpsc::{RecvTimeoutError, TryRecvError};
 use std::thread::JoinHandle;
 use std::time::Duration;
+use synod_core::runtime::Batch;
 use tokio::sync::{oneshot, watch};
 use tokio::time::{Instant, timeout};
 

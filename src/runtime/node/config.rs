@@ -92,7 +92,7 @@ pub struct Config {
     /// By default a new cluster uses CBOR, and a node of an existing cluster uses the encoding of that cluster. To
     /// convert a cluster, restart its nodes with `Cbor`, one at a time. That cannot be undone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub encoding: Option<crate::runtime::Encoding>,
+    pub encoding: Option<crate::runtime::codec::Encoding>,
     /// The seed for random choices and timer durations. Without it, each start uses a new seed.
     #[serde(default)]
     pub seed: Option<u64>,

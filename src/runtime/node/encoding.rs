@@ -1,8 +1,9 @@
 //! The check of an application's keys and values, before they reach a node.
 
 use super::Error;
+use crate::runtime::codec;
+use crate::runtime::codec::Encoding;
 use crate::runtime::env::stack;
-use crate::runtime::{Encoding, codec};
 use serde::{Serialize, de::DeserializeOwned};
 use std::any::type_name;
 

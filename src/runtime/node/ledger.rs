@@ -4,8 +4,8 @@
 //! the code between them: the batch, the loop and the commit thread.
 
 use crate::event::Module;
-use crate::runtime::Store;
 use crate::runtime::env::{invariant, lock};
+use crate::runtime::store::Store;
 use crate::step::{Effects, MayPrecedeSave};
 use stateright::actor::{Actor, Id};
 use std::collections::VecDeque;

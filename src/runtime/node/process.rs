@@ -10,12 +10,12 @@ use crate::random::Random;
 use crate::runtime::env::invariant;
 use crate::runtime::record::Tape;
 use crate::runtime::transport::Inbound;
-use crate::runtime::{Batch, Core};
 use crate::step::{Change, Effects, Input, InputOf, MayPrecedeSave, Misuse};
 use stateright::actor::Actor;
 use std::collections::VecDeque;
 use std::ops::Range;
 use std::sync::Arc;
+use synod_core::runtime::{Batch, Core};
 use tokio::time::Instant;
 
 /// A callback that observes the state of the process.

@@ -21,7 +21,6 @@ use crate::event::Module;
 use crate::runtime::env::{self, Tunable, invariant};
 use crate::runtime::node::hosting::Supervisor;
 use crate::runtime::transport::{Counters, Inbound, Outbox};
-use crate::runtime::{Batch, Departure};
 use crate::step::{Input, Misuse};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -29,6 +28,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
+use synod_core::runtime::{Batch, Departure};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep, timeout};
 

@@ -2,7 +2,7 @@
 
 use super::config::Config;
 use super::error::Error;
-use crate::runtime::Transport;
+use crate::runtime::transport::Transport;
 use crate::runtime::transport::tcp::Tcp;
 use serde::{Serialize, de::DeserializeOwned};
 use std::sync::Arc;

@@ -1,6 +1,7 @@
 //! Node storage for processes that save nothing.
 
-use crate::runtime::{Store, env};
+use crate::runtime::env;
+use crate::runtime::store::Store;
 use std::convert::Infallible;
 
 /// The default node storage, for a process whose `Storage` is `()`. It stores nothing.

@@ -9,9 +9,9 @@ use super::operator::Target;
 use super::plan::Impairment;
 use super::replica::MACHINE;
 use super::service::Service;
-use crate::runtime::Config;
 use crate::runtime::env::lock;
 use crate::runtime::env::simulated::disk::Image;
+use crate::runtime::node::Config;
 use std::sync::Arc;
 
 /// A mistake in the options or the volume, until the operator corrects it.

@@ -47,11 +47,11 @@ mod settings;
 
 pub use run::Report;
 
-use super::Encoding;
 use super::env::BoxFuture;
 use super::replica::{DiskStateMachine, MemoryStateMachine, Upgrade, observed};
 use crate::consensus::replicated_log::StateMachine;
 use crate::event::Data;
+use crate::runtime::codec::Encoding;
 use plan::Plan;
 use replica::Release;
 use run::Run;

@@ -1,7 +1,7 @@
 //! One simulated run, and its report.
 
 use super::cluster::DELAY;
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::env::simulated::{Faults, Process, World};
 use crate::runtime::env::{BoxFuture, Tunable, lock};
 use std::fmt::{self, Display};

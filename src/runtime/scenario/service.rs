@@ -3,7 +3,8 @@
 use super::cluster::Cluster;
 use super::mistakes::Mistake;
 use super::operator::Target;
-use crate::runtime::{Config, node, replica};
+use crate::runtime::node::Config;
+use crate::runtime::{node, replica};
 use std::fmt::Display;
 
 /// The settings and the oracle of one cluster. `Display` describes the settings.

@@ -1,7 +1,7 @@
 //! The settings of a node that each run chooses, as an operator could.
 
-use crate::runtime::Config;
 use crate::runtime::env::Tunable;
+use crate::runtime::node::Config;
 use std::num::NonZeroUsize;
 use std::ops::RangeInclusive;
 use std::time::Duration;

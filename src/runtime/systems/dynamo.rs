@@ -21,8 +21,7 @@ use crate::event::Data;
 use crate::replication::dynamo::{self, Context, Dynamo, Indication, Request, Status};
 use crate::runtime::env;
 use crate::runtime::host::{Remedy, Setting};
-use crate::runtime::node::{self, CallError, Peers};
-use crate::runtime::{Config, Handle, Node};
+use crate::runtime::node::{self, CallError, Config, Handle, Node, Peers};
 use crate::stack::Either;
 use listing::WithListing;
 use serde::{Serialize, de::DeserializeOwned};
@@ -267,7 +266,7 @@ impl<K, V> fmt::Debug for Client<K, V> {
 mod tests {
     use super::*;
     use crate::bytes::Bytes;
-    use crate::runtime::Encoding;
+    use crate::runtime::codec::Encoding;
     use synod_test_support::ports::free_address;
 
     #[tokio::test]

@@ -2,7 +2,7 @@
 
 use super::{Builder, in_runtime};
 use crate::event::Module;
-use crate::runtime::codec::{Format, check_postcard};
+use crate::runtime::codec::{Encoding, Format, check_postcard};
 use crate::runtime::host::{self, Members, Remedy, Setting};
 use crate::runtime::node::hosting;
 use crate::runtime::node::hosting::Policy;
@@ -10,8 +10,8 @@ use crate::runtime::node::transport_source::PortSource;
 use crate::runtime::node::{Config, ConfigError, Error, Handle, Named, OverTcp};
 use crate::runtime::store::disk::{CborChanges, Form, Whole};
 use crate::runtime::store::{Disk, Patch};
+use crate::runtime::transport::Transport;
 use crate::runtime::transport::tcp::{CborTcp, Settings, Tcp};
-use crate::runtime::{Encoding, Transport};
 use serde::{Serialize, de::DeserializeOwned};
 use std::any::TypeId;
 use std::mem::take;

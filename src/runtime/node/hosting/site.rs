@@ -3,13 +3,12 @@
 //! The directory holds the member record, and the storage in `log/`. The record is written first, and says whether the
 //! storage is complete, which makes the creation atomic.
 
-use crate::runtime::Config;
 use crate::runtime::codec::Format;
 use crate::runtime::env::{self, Tunable, fs, thread};
 use crate::runtime::host::{
     Changes, Extension, FILE, Founding, Members, NotAdopted, Record, Setting, Stage, Succession, may_create, micros,
 };
-use crate::runtime::node::{ConfigError, Error};
+use crate::runtime::node::{Config, ConfigError, Error};
 use crate::runtime::store::disk::{self, Fault, Form, sync_parent};
 use crate::runtime::store::{Disk, Owner};
 use crate::runtime::transport::tcp::{StoreNumber, Tcp};

@@ -4,10 +4,9 @@
 use super::Site;
 use super::fallback::Fallback;
 use crate::quorum::ProcessSet;
-use crate::runtime::Config;
 use crate::runtime::env::{self, Tunable, fs, thread::spawn_blocking};
 use crate::runtime::host::{Members, Remedy, Stage, lock};
-use crate::runtime::node::Peers;
+use crate::runtime::node::{Config, Peers};
 use crate::runtime::store::disk;
 use crate::runtime::transport::Counters;
 use stateright::actor::Id;

@@ -1,7 +1,7 @@
 //! The sending side of a state transfer.
 
 use super::spool::Spool;
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::log::transfer::{Cursor, Item};

@@ -1,7 +1,7 @@
 //! Encodes a command in a form that all members can read.
 
 use super::handle::Replica;
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::replica::COMMAND_LIMIT;
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::values::command_type::CommandType;

@@ -1,7 +1,7 @@
 //! Client sessions, in which a command of a machine on disk can be retried after an unknown outcome.
 
 use super::handle::Replica;
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::replica::error::{Error, Outcome};
 use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::machine::application::Retries;

@@ -1,7 +1,7 @@
 //! Carries operations on locks to the log of a replica.
 
 use super::relay;
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::env::lock;
 use crate::runtime::replica::calls::handle::Replica;
 use crate::runtime::replica::error::Error;

@@ -3,9 +3,7 @@
 use super::keys::Name;
 use super::output_codec::OutputCodec;
 use super::runtime_state::RuntimeState;
-use crate::runtime::Encoding;
-use crate::runtime::codec::Format;
-use crate::runtime::codec::{Digest, Specimen};
+use crate::runtime::codec::{Digest, Encoding, Format, Specimen};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::values::encoding::{self, Blob, Chunks, Parts};

@@ -3,9 +3,7 @@
 use super::application::{Application, Declared, Effect, Invocation, Retries};
 use super::context::Context;
 use super::output_codec::OutputCodec;
-use crate::runtime::Encoding;
-use crate::runtime::codec::Format;
-use crate::runtime::codec::{Digest, check_postcard};
+use crate::runtime::codec::{Digest, Encoding, Format, check_postcard};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{self, Chunks, Parts};
 use serde::Serialize;

@@ -1,6 +1,6 @@
 //! Lets a replica store outputs, whose type has no serde bounds in the machine's trait.
 
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding;
 use serde::Serialize;

@@ -182,7 +182,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_slow_reader_learns_how_much_it_missed() {
-        let command = Blob::encode(&7_u8, crate::runtime::Encoding::Cbor).unwrap();
+        let command = Blob::encode(&7_u8, crate::runtime::codec::Encoding::Cbor).unwrap();
         let subscribers = Subscribers::new(2 * command.weight() as u32);
         drop(subscribers.subscribe::<u8>());
         let mut stream = subscribers.subscribe::<u8>();

@@ -1,7 +1,7 @@
 //! The status of a replica, as a channel and as metrics.
 
 use super::Shared;
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::host::lock;
 use crate::runtime::replica::log::engine::View;
 use crate::runtime::replica::log::figures::Role;

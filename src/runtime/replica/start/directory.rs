@@ -4,8 +4,10 @@ use super::initial_state;
 use super::options::Options;
 use super::seed::{self, Seed};
 use crate::consensus::replicated_log::DurableOf;
+use crate::runtime::codec::Encoding;
 use crate::runtime::env::{self, fs};
 use crate::runtime::host::Members;
+use crate::runtime::migrate;
 use crate::runtime::node::hosting::Site;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::engine::Consensus;
@@ -21,9 +23,8 @@ use crate::runtime::replica::values::upgrade::Upgrades;
 use crate::runtime::replica::versions::program::{
     AWAITS_STATE, Baseline, FOUNDING_VERSION, ORIGIN, PROGRAM, Program, convert,
 };
-use crate::runtime::store::Disk;
 use crate::runtime::store::disk::{self, Changes};
-use crate::runtime::{Encoding, Store, migrate};
+use crate::runtime::store::{Disk, Store};
 use std::any::type_name;
 use std::fmt::Display;
 use std::path::Path;

@@ -1,7 +1,7 @@
 //! The file with the initial state of a machine in memory, with which later programs and joining replicas compare
 //! theirs.
 
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::machine::application::Application;
 use crate::runtime::replica::storage::journal::CHUNK;

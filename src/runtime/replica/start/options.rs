@@ -3,7 +3,9 @@
 use super::sandbox::Sandbox;
 use super::seed::Seed;
 use crate::quorum::ProcessSet;
+use crate::runtime::codec::Encoding;
 use crate::runtime::host::Succession;
+use crate::runtime::node::Config;
 use crate::runtime::node::config::no_address;
 use crate::runtime::replica::COMMAND_LIMIT;
 use crate::runtime::replica::error::Error;
@@ -14,7 +16,6 @@ use crate::runtime::replica::members::FIXED_MEMBERS;
 use crate::runtime::replica::shared::Settings;
 use crate::runtime::replica::shared::retention::Retention;
 use crate::runtime::replica::values::upgrade::{Upgrade, Upgrades};
-use crate::runtime::{Config, Encoding};
 use std::path::PathBuf;
 use std::time::Duration;
 

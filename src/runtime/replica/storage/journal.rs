@@ -14,7 +14,7 @@ mod invariants;
 
 use super::NoSpace;
 use super::state_file::{Header, Medium, Reader, Rewrite};
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{self, Blob, OwnedChunks, Unencodable, Values};

@@ -3,8 +3,7 @@
 //! A file consists of [frames](crate::runtime::store::frames). The chunks of a snapshot follow the [`Header`], and an
 //! empty frame ends them. In a journal, each further frame holds commands. Each value is CBOR or embedded postcard.
 
-use crate::runtime::Encoding;
-use crate::runtime::codec::Format;
+use crate::runtime::codec::{Encoding, Format};
 use crate::runtime::env::fs::{self, File, Mode};
 use crate::runtime::env::invariant;
 use crate::runtime::migrate;

@@ -95,7 +95,7 @@ fn check_stored<M: MemoryStateMachine<Output: Debug + PartialEq>>(output: &M::Ou
 }
 
 fn encode<T: Serialize + DeserializeOwned>(value: &T) -> Vec<u8> {
-    encoding::encode(value, crate::runtime::Encoding::Cbor).unwrap_or_else(|error| panic!("{error}"))
+    encoding::encode(value, crate::runtime::codec::Encoding::Cbor).unwrap_or_else(|error| panic!("{error}"))
 }
 
 fn decode<T: Serialize + DeserializeOwned>(bytes: &[u8]) -> T {

@@ -2,9 +2,7 @@
 
 use crate::bytes::Bytes;
 use crate::consensus::replicated_log::StateMachine;
-use crate::runtime::Encoding;
-use crate::runtime::codec::Format;
-use crate::runtime::codec::{Digest, Specimen};
+use crate::runtime::codec::{Digest, Encoding, Format, Specimen};
 use crate::runtime::env::{BoxFuture, fs};
 use crate::runtime::replica::applier::outputs::KEPT_OUTPUTS;
 use crate::runtime::replica::calls::handle::Replica;

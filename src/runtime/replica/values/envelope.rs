@@ -5,7 +5,7 @@
 use super::encoding::{Blob, RUNTIME};
 use super::lock::Operation;
 use super::tag::Tag;
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::replica::error::MachineError;
 use serde::{Deserialize, Serialize};
 

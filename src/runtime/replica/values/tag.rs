@@ -1,6 +1,6 @@
 //! Says how to read a command or a snapshot.
 
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 

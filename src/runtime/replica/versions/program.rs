@@ -1,12 +1,12 @@
 //! What a replica records about the application, and compares with its peers and with later programs.
 
 use super::activation::Participant;
-use crate::runtime::codec::{Format, Shape};
+use crate::runtime::codec::{Encoding, Format, Shape};
+use crate::runtime::env;
 use crate::runtime::host::{Extension, Members, View};
 use crate::runtime::replica::members::roster::Roster;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
-use crate::runtime::{Encoding, env};
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};

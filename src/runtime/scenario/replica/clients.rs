@@ -2,7 +2,7 @@
 
 use super::{Handle, Replicas};
 use crate::bytes::Bytes;
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::env::lock;
 use crate::runtime::replica::observed::{self, Command, Output, Query};
 use crate::runtime::replica::{Error, Outcome};

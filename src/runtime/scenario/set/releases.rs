@@ -3,7 +3,8 @@
 use crate::crdt::or_set::{Edit, OrSet};
 use crate::event::Data;
 use crate::runtime::crdt::{Error, Replica};
-use crate::runtime::{Config, node};
+use crate::runtime::node;
+use crate::runtime::node::Config;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

@@ -41,7 +41,8 @@ use crate::event::Module;
 use crate::replication::gfs;
 use crate::replication::group::{Group, StateOf};
 use crate::runtime::host::micros;
-use crate::runtime::{Handle, node};
+use crate::runtime::node;
+use crate::runtime::node::Handle;
 use crate::stack::Role;
 
 type Process = Group<Role<gfs::Master, Role<gfs::ChunkServer, gfs::Client>>>;

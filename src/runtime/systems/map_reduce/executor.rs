@@ -8,7 +8,8 @@ use super::{Attempt, COORDINATOR, Data, Error, Plan, ProcessHandle, Program, blo
 use crate::batch::map_reduce::worker::{Finish, Indication};
 use crate::batch::map_reduce::{Assignment, Outcome, Phase};
 use crate::link::Deliver;
-use crate::runtime::{gfs, node};
+use crate::runtime::node;
+use crate::runtime::systems::gfs;
 use crate::stack::Either;
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;

@@ -6,7 +6,7 @@ use super::storage::Storage;
 use super::{Data, Error, Record};
 use crate::batch::map_reduce::coordinator::Refusal;
 use crate::batch::map_reduce::splits;
-use crate::runtime::gfs::RECORD_MAGIC;
+use crate::runtime::systems::gfs::RECORD_MAGIC;
 use std::io::{self, BufRead, BufReader, ErrorKind, Read};
 use std::num::NonZeroU64;
 use std::ops::Range;

@@ -6,7 +6,7 @@ use super::files::{self, SUCCESS, TEMPORARY};
 use super::input::MIXED;
 use super::{Data, Error};
 use crate::replication::gfs::Error::{Exists, NotFound};
-use crate::runtime::gfs;
+use crate::runtime::systems::gfs;
 use std::collections::HashMap;
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Read, Seek, SeekFrom};

@@ -1,10 +1,10 @@
 //! The encoding of intermediate values: postcard, or JSON for a value that does not survive that format.
 
 use crate::runtime::codec::type_trace::trace;
-use crate::runtime::round_trip::compare;
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt::Display;
 use std::io;
+use synod_core::runtime::round_trip::compare;
 
 /// Appends `value` to `buffer`, and returns whether it is in JSON. Fails unless it can be read back.
 pub(super) fn encode<V: Serialize + DeserializeOwned>(

@@ -2,9 +2,10 @@
 
 use crate::consensus::pbft::{Keys, Machine, Pbft};
 use crate::quorum::Quorums;
+use crate::runtime::codec;
+use crate::runtime::codec::Encoding;
 use crate::runtime::host::{InitialValue, Setting};
 use crate::runtime::node::Error;
-use crate::runtime::{Encoding, codec};
 use serde::de::DeserializeOwned;
 use std::sync::Arc;
 

@@ -5,8 +5,9 @@ use crate::consensus::pbft::message::{Content, Message, Operation, Request, Sign
 use crate::consensus::pbft::{DurablePbft, Keys, Machine, Pbft, Timer};
 use crate::consensus::replicated_log::{self as log, Indication, Refusal};
 use crate::event::{Emit, Event};
+use crate::runtime::codec;
+use crate::runtime::codec::Encoding;
 use crate::runtime::env::stack;
-use crate::runtime::{Encoding, codec};
 use crate::signature::{Digest, Digests, Signatures};
 use crate::size;
 use serde::{Serialize, de::DeserializeOwned};

@@ -57,11 +57,11 @@ pub use transaction::Transaction;
 
 use crate::event::Data;
 use crate::runtime::clock::ClockSource;
-use crate::runtime::node::{Builder, Config as NodeConfig};
+use crate::runtime::node::{Builder, Config as NodeConfig, Node};
 use crate::runtime::transport::tcp::Tcp;
-use crate::runtime::{Node, Runnable};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use synod_core::runtime::Runnable;
 use tokio::task::JoinHandle;
 
 /// A key or a value. Implemented for every type that qualifies.

@@ -3,12 +3,12 @@
 use super::{Error, Options, Storable, Task};
 use crate::consensus::replicated_log::Piece;
 use crate::replication::group::{self, Codec, CodecOf, Group};
-use crate::runtime::codec::Encoder;
+use crate::runtime::codec;
+use crate::runtime::codec::{Encoder, Encoding};
 use crate::runtime::host::{Members, Remedy, Setting, micros};
 use crate::runtime::node::hosting::{Exporter, Site, blocking};
-use crate::runtime::node::{self, Config as NodeConfig, Peers};
+use crate::runtime::node::{self, Config as NodeConfig, Handle, Peers};
 use crate::runtime::store::{Disk, Owner, disk::CborChanges};
-use crate::runtime::{Encoding, Handle, codec};
 use crate::stack::Either;
 use crate::time::clock::Reading;
 use crate::transaction::spanner::server::{Leading, Storage};

@@ -2,7 +2,7 @@
 
 use super::{Client, Error, Storable};
 use crate::merkle::digest;
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::size;
 use crate::transaction::spanner::{self, Indication, Request};
 use std::collections::BTreeSet;

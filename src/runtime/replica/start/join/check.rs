@@ -1,6 +1,6 @@
 //! Checks that a joining replica's program fits the cluster, before anything is committed.
 
-use crate::runtime::Encoding;
+use crate::runtime::codec::Encoding;
 use crate::runtime::env::fs;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::machine::application::Application;

@@ -1,9 +1,9 @@
 //! The joining replica's side of a join.
 
 use super::{Description, Membership, Request};
-use crate::runtime::Config;
 use crate::runtime::env::{self, BoxFuture, Tunable};
 use crate::runtime::host::{Members, Succession};
+use crate::runtime::node::Config;
 use crate::runtime::node::hosting::{Site, blocking, knowing_peer};
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::members::roster::Join;
