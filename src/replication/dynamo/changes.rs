@@ -14,7 +14,7 @@ use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Siblings of fewer bytes in total are written again, which keeps the storage readable by earlier releases.
+/// Siblings of fewer bytes in total are written again, because omitting them would save little.
 const MIN_OMITTED: u64 = 4096;
 
 type Shared<V> = Arc<Versions<V>>;

@@ -1,7 +1,7 @@
 //! The settings on which all nodes must agree, as a part of the cluster's identity.
 //!
 //! A node records its settings, and refuses to open with others. It also announces them, and rejects a peer that
-//! announces others. Only settings that both sides have are compared, so a peer of an earlier release is accepted.
+//! announces others. Only settings that both sides have are compared, so that a release can add one.
 //!
 //! # Corrections
 //!

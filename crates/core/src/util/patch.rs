@@ -61,8 +61,8 @@ pub trait Patch: Clone {
     /// Returns the change that turns `before` into this value, or `None` to save the whole value instead.
     fn change_since(&self, before: &Self) -> Option<Self::Change>;
 
-    /// Rewrites a change since this value in a shorter form that earlier releases of Synod would misread, and returns
-    /// whether it did. Storage then takes a format that those releases refuse.
+    /// Rewrites a change since this value in a shorter form for storage, and returns whether it did. Recordings keep
+    /// the long form, which a replay compares.
     #[doc(hidden)]
     fn shorten_change(&self, _change: &mut Self::Change) -> bool {
         false
