@@ -67,7 +67,6 @@ impl Features {
     /// Starts those of this node's `own` features that a peer has started, or that all `others` have announced. They
     /// are the other members in version `membership`.
     fn advance(&mut self, own: Announcement, others: &[usize], membership: u64) {
-        self.started.extend(own.started);
         // A newer membership may have a member that this node has never heard of.
         let is_current = self.announced.values().all(|theirs| theirs.membership <= membership);
         for feature in own.features {
@@ -181,7 +180,6 @@ mod tests {
     fn starts_after<const N: usize>(announced: [(usize, Announcement); N]) -> bool {
         let mut features = Features { announced: announced.into(), ..Features::default() };
         features.advance(next_release(false, 1), &[1, 2], 1);
-        assert!(BASELINE.iter().all(|name| features.started.contains(*name)));
         features.started.contains(NEXT)
     }
 
@@ -191,6 +189,18 @@ mod tests {
         assert!(!starts_after([(1, next_release(false, 1))]));
         assert!(!starts_after([(1, next_release(false, 1)), (2, Announcement::of_this_release())]));
         assert!(!starts_after([(1, next_release(false, 1)), (2, next_release(false, 2))]));
+    }
+
+    /// A node that older peers have refused is advised to run 0.1.1 first, which obeys the record.
+    #[test]
+    fn the_baseline_is_recorded_only_after_a_supported_peer_was_met() {
+        let mut features = Features::default();
+        features.advance(Announcement::of_this_release(), &[1, 2], 0);
+        assert!(features.started.is_empty());
+
+        features.announced.insert(1, Announcement::of_this_release());
+        features.advance(Announcement::of_this_release(), &[1, 2], 0);
+        assert_eq!(features.started, Announcement::of_this_release().features);
     }
 
     #[test]
