@@ -87,6 +87,6 @@ fn three_processes(system: System<Process, Traffic>) -> System<Process, Traffic>
 }
 
 fn eventually() -> System<Process, Traffic> {
-    let system = sending(synod_testkit::live::over_fair_links(links(2)), 0, [(1, 1), (1, 2), (1, 3)]);
+    let system = sending(links(2).network(Network::unordered().fair_loss().copies(1)), 0, [(1, 1), (1, 2), (1, 3)]);
     super::reliable_delivery_eventually(happens::everything_arrives(system, 3))
 }

@@ -3,10 +3,11 @@
 use super::actors::{Dictator, Flood, NODES, Poll, Primary};
 use synod::check::check;
 use synod::consensus::Propose;
+use synod::consensus::arbiter::Arbiter;
 use synod::consistency::Operation::{Read, Write};
 use synod::event::{Data, Module};
 use synod::runtime::simulation::Simulation;
-use synod::system::{Limit, Network, Script, System};
+use synod::system::{AnySystem, Limit, Network, Script, System};
 use synod_problems::broadcast::DeliveryOrder;
 use synod_problems::register::Consistency;
 use synod_problems::{broadcast, commit, consensus, register};
@@ -76,4 +77,33 @@ fn a_commit_that_ignores_a_no_is_caught() {
     let voting = |buggy| workloads::voting(vec![Poll { buggy }; NODES], 0, &[1, 2], workloads::ANY);
     finds("validity", voting, |buggy| workloads::long(vec![Poll { buggy }; NODES], 20));
     rejects(|buggy| spec::conformance(&[1, 2], voting(buggy)));
+}
+
+#[test]
+fn a_workload_keeps_the_loss_that_the_user_has_set() {
+    use consensus::workloads::{terminating, two_proposals};
+    let system = || terminating(vec![Arbiter::<u8>::new(NODES); NODES]);
+    check(&two_proposals(system())).verified();
+    check(&two_proposals(system().network(Network::unordered().loss(1)))).violated("termination");
+}
+
+#[test]
+fn a_workload_sets_only_what_is_unset() {
+    use broadcast::workloads::{one_loss, over_fair_links, over_links, pair, partition};
+    let system = || broadcast::system(vec![Flood { buggy: false }; NODES]);
+    let assumptions = |system: System<_, _>| AnySystem::from(system).assumptions();
+    let (fifo, unordered) = (Network::fifo, Network::unordered);
+    for crashes in [0, 3] {
+        assert_eq!(assumptions(pair(system().crash_stop(crashes))), assumptions(pair(system()).crash_stop(crashes)));
+    }
+    let cases: [(fn(_) -> _, _, _); 5] = [
+        (one_loss, unordered().loss(2), unordered().loss(2)),
+        (one_loss, unordered().duplication(1), unordered().loss(1).duplication(1)),
+        (over_links, fifo(), fifo().loss(1).copies(1)),
+        (partition, fifo().loss(1), fifo().loss(1).partition([0, 1], [2])),
+        (over_fair_links, unordered().duplication(Limit::Unlimited), synod_testkit::live::any_links()),
+    ];
+    for (workload, own, both) in cases {
+        assert_eq!(assumptions(workload(system().network(own))), assumptions(workload(system()).network(both)));
+    }
 }

@@ -9,6 +9,7 @@ mod choices;
 mod crash_recovery;
 mod crash_stop;
 mod cut;
+mod defaults;
 mod duplication;
 mod happens;
 mod history;

@@ -14,9 +14,9 @@ pub fn any_links() -> Network {
 }
 
 /// Uses fair-loss links: loss is unlimited, but strong fairness eventually delivers a message that is retransmitted
-/// forever. Intended for actors over perfect links.
+/// forever. Intended for actors over perfect links. It [keeps](System::with_defaults) what the system's network has.
 pub fn over_fair_links<A: Module, H: Data>(system: System<A, H>) -> System<A, H> {
-    system.network(Network::unordered().fair_loss().copies(1))
+    system.with_defaults(|system| system.network(Network::unordered().fair_loss().copies(1)))
 }
 
 /// Uses lossy links under weak fairness only. Every copy may be lost, so a message that is retransmitted forever may

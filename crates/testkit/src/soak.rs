@@ -22,9 +22,10 @@ pub fn duplicating() -> Network {
     Network::unordered().duplication(u8::MAX)
 }
 
-/// Uses the [`lossy`] network, and lets any number of processes crash and restart.
+/// Uses the [`lossy`] network, and lets any number of processes crash and restart. It
+/// [keeps](System::with_defaults) the faults that the system already has.
 pub fn restarting<A: Module, H: Data>(system: System<A, H>) -> System<A, H> {
-    system.network(lossy()).crash_recovery(Faults::at_most(u8::MAX)).fair_recovery()
+    system.with_defaults(|system| system.network(lossy()).crash_recovery(Faults::at_most(u8::MAX))).fair_recovery()
 }
 
 /// Replaces the script of each process by `script(id)`.

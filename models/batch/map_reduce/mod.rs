@@ -270,7 +270,7 @@ fn soaked() -> MapReduce {
     let faults = [Fault::Error, Fault::Unreachable(1.into()), Fault::Unreachable(2.into())].map(Either::Second);
     let script =
         |id| if id == 0 { Script::choosing((0..60).map(inputs)) } else { Script::choosing(vec![faults.clone(); 20]) };
-    draining(soak::scripted(soak::restarting(setup.system()), script))
+    draining(soak::scripted(soak::restarting(setup.system().network(soak::lossy())), script))
         .assert_steps(move |step| steps::check(step, setup.max_attempts.get()))
         .assert_steps(move |step| scheduling::check(step, setup.max_attempts.get()))
         .sometimes("a third job succeeds")

@@ -11,7 +11,7 @@ use super::{Traffic, sending};
 use synod::link::perfect::{Frame, Incoming, PerfectLinks};
 use synod::system::{Faults, Limit, Network, System, history, processes};
 use synod_testkit::Algorithm;
-use synod_testkit::live::{any_links, over_fair_links};
+use synod_testkit::live::any_links;
 use synod_testkit::soak;
 
 /// Returns the registry entry for perfect (reliable) links.
@@ -231,7 +231,7 @@ fn probe_in_small_window() -> System<Links, Traffic> {
 }
 
 fn eventually(system: System<Links, Traffic>, messages: u8) -> System<Links, Traffic> {
-    let system = link::everything_arrives(over_fair_links(system), messages);
+    let system = link::everything_arrives(system.network(finite(Network::unordered().fair_loss())), messages);
     super::silence_eventually(super::reliable_delivery_eventually(system))
 }
 

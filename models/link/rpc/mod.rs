@@ -240,7 +240,7 @@ fn answered_eventually(system: System<Process, Seen>) -> System<Process, Seen> {
 }
 
 fn falls_silent(system: System<Process, Seen>) -> System<Process, Seen> {
-    super::silence_eventually(answered_eventually(synod_testkit::live::over_fair_links(system)))
+    super::silence_eventually(answered_eventually(system.network(Network::unordered().fair_loss().copies(1))))
 }
 
 fn ended(system: System<Process, Seen>) -> System<Process, Seen> {
@@ -317,7 +317,7 @@ fn check_change(step: &LocalStep<'_, Process>) {
 
 fn soaked() -> System<Process, Seen> {
     let calls = |number| [0, 1, 2].map(|to| Call { to: Id::from(to), number, command: number });
-    let system = soak::restarting(windowed(exactly_once(3), 2)).crash_stop(1);
+    let system = soak::restarting(windowed(exactly_once(3), 2).network(soak::lossy())).crash_stop(1);
     soak::scripted(system, |id| Script::choosing((100 * id as Number..).take(12).map(calls)))
         .always("no call is abandoned")
         .history(|seen| seen.given_up.is_empty())

@@ -298,7 +298,7 @@ fn soaked<L: Log<Probe>>(system: Probed<L>) -> Probed<L> {
         3 => Script::choosing([[Ping, Set, Toss]; 12]),
         _ => Script::choosing([[Set, SetBoth, Cancel, Toss, Roll, Withdraw, probe::Request::Ignore]; 8]),
     };
-    skipping(soak::scripted(soak::restarting(system).crash_stop(1), script))
+    skipping(soak::scripted(soak::restarting(system.network(soak::lossy())).crash_stop(1), script))
         .live(3)
         .handling(TIMEOUT)
         .assert_steps(steps::check_timers)

@@ -1,7 +1,7 @@
 //! Workloads for model checking and simulation.
 //!
 //! Each takes a system that already has the algorithm's guarantees as properties, and adds scripts, faults and
-//! reachability properties.
+//! reachability properties. It [keeps](System::with_defaults) the network and the faults that the system already has.
 
 use super::{BroadcastActor, Deliveries, delivery_eventually, reachability, script};
 use synod::event::Module;
@@ -12,13 +12,13 @@ use synod_testkit::live;
 
 /// Adds a workload for two processes: one broadcasts, and both may crash.
 pub fn pair<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    let system = script(system.crash_stop(2), 0, [1]);
+    let system = script(with_crashes(system, 2), 0, [1]);
     reachability::all_delivered(reachability::sender_crash(system), 1)
 }
 
 /// Adds a workload for three processes: two broadcast, and any `crashes` (one or two) may crash.
 pub fn two_senders<A: BroadcastActor>(system: System<A, Deliveries>, crashes: u8) -> System<A, Deliveries> {
-    let system = script(script(system.crash_stop(crashes), 0, [1]), 1, [2]);
+    let system = script(script(with_crashes(system, crashes), 0, [1]), 1, [2]);
     let system =
         reachability::sender_crashes(reachability::partial_broadcast(reachability::sender_crash(system)), crashes);
     reachability::all_delivered(system, 2)
@@ -26,25 +26,25 @@ pub fn two_senders<A: BroadcastActor>(system: System<A, Deliveries>, crashes: u8
 
 /// Adds a workload for four processes: three broadcast, and any three may crash.
 pub fn three_senders<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    let system = script(script(system.crash_stop(3), 0, [1]), 1, [2]);
+    let system = script(script(with_crashes(system, 3), 0, [1]), 1, [2]);
     let system = reachability::sender_crashes(reachability::sender_crash(script(system, 2, [3])), 3);
     reachability::all_delivered(system, 3)
 }
 
 /// Adds a workload for three processes: one broadcasts twice, and any `crashes` may crash.
 pub fn two_messages<A: BroadcastActor>(system: System<A, Deliveries>, crashes: u8) -> System<A, Deliveries> {
-    let system = script(system.crash_stop(crashes), 0, [1, 2]);
+    let system = script(with_crashes(system, crashes), 0, [1, 2]);
     reachability::all_delivered(reachability::partial_broadcast(reachability::sender_crash(system)), 2)
 }
 
 /// Adds the workload of [`two_messages`] on FIFO channels, and checks FIFO order.
 pub fn fifo<A: BroadcastActor>(system: System<A, Deliveries>, crashes: u8) -> System<A, Deliveries> {
-    super::fifo_order(two_messages(system.network(Network::fifo()), crashes))
+    super::fifo_order(two_messages(with_network(system, Network::fifo()), crashes))
 }
 
 /// Adds a workload in which one process broadcasts the same payload twice, and any one may crash.
 pub fn equal_payloads<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    let system = script(system.crash_stop(1), 0, [1, 1]);
+    let system = script(with_crashes(system, 1), 0, [1, 1]);
     reachability::all_delivered(reachability::sender_crash(system), 2)
 }
 
@@ -76,7 +76,7 @@ pub fn linked<A: BroadcastActor>(group: Vec<A>) -> Vec<Linked<A>> {
 /// unacknowledged messages.
 pub fn over_links<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let network = Network::unordered().loss(1).duplication(1).copies(1);
-    let system = script(system.network(network).crash_stop(1), 0, [1]);
+    let system = script(with_crashes(with_network(system, network), 1), 0, [1]);
     reachability::duplications(reachability::losses(reachability::sender_crash(system), 1), 1)
 }
 
@@ -99,7 +99,7 @@ pub fn over_unfair_links<A: BroadcastActor>(system: System<A, Deliveries>) -> Sy
 
 /// Adds a workload for three processes: one broadcasts twice, and one message may be lost, which a relay makes up for.
 pub fn one_loss<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    reachability::losses(script(system.network(Network::unordered().loss(1)), 0, [1, 2]), 2)
+    reachability::losses(script(with_network(system, Network::unordered().loss(1)), 0, [1, 2]), 2)
 }
 
 /// Adds a workload in which process 0 broadcasts, a partition separates processes 0 and 1 from process 2, and one
@@ -108,23 +108,31 @@ pub fn one_loss<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, D
 /// The partition only delays messages, so an actor need not retransmit. [`over_links`] loses one.
 pub fn partition<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let network = Network::unordered().partition([0, 1], [2]);
-    let system = script(system.network(network).crash_stop(1), 0, [1]);
+    let system = script(with_crashes(with_network(system, network), 1), 0, [1]);
     reachability::partitions(reachability::sender_crash(system), 1)
 }
 
 /// Adds a workload outside the fault model: two losses, enough to drop a message on every path.
 pub fn two_losses<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    script(system.network(Network::unordered().loss(2)), 0, [1])
+    script(with_network(system, Network::unordered().loss(2)), 0, [1])
 }
 
 /// Adds a workload outside the fault model: one loss and a crash of the sender. Unlike in [`one_loss`], a relay may not
 /// make up for the loss.
 pub fn loss_and_stop<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let sender = Faults::at_most(1).among([0]);
-    script(system.network(Network::unordered().loss(1)).crash_stop(sender), 0, [1])
+    script(with_crashes(with_network(system, Network::unordered().loss(1)), sender), 0, [1])
 }
 
 /// Adds a workload outside the fault model: a permanent partition.
 pub fn lasting_partition<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    script(system.network(Network::unordered().partition([0, 1], [2]).lasting()), 0, [1])
+    script(with_network(system, Network::unordered().partition([0, 1], [2]).lasting()), 0, [1])
+}
+
+fn with_network<A: BroadcastActor>(system: System<A, Deliveries>, network: Network) -> System<A, Deliveries> {
+    system.with_defaults(|system| system.network(network))
+}
+
+fn with_crashes<A: BroadcastActor>(system: System<A, Deliveries>, faults: impl Into<Faults>) -> System<A, Deliveries> {
+    system.with_defaults(|system| system.crash_stop(faults))
 }

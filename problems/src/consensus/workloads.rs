@@ -15,14 +15,16 @@ pub fn deciding<A: ConsensusActor>(system: System<A, Decisions>) -> System<A, De
     system.finally("a decision").history(|decisions| !decisions.decided.is_empty())
 }
 
-/// Adds a workload in which processes 0 and 1 propose, on FIFO links. The second proposal must win in some run.
+/// Adds a workload in which processes 0 and 1 propose. The second proposal must win in some run. The links are FIFO,
+/// unless the system has a network.
 pub fn two_proposals<A: ConsensusActor>(system: System<A, Decisions>) -> System<A, Decisions> {
-    let system = system.network(Network::fifo());
+    let system = system.with_defaults(|system| system.network(Network::fifo()));
     let system = system.sometimes("the second proposal wins").history(|decisions| decisions.decided.contains(&2));
     system.script(0, Script::at_any_time([Propose(1)])).script(1, Script::at_any_time([Propose(2)]))
 }
 
-/// Adds a workload in which processes 0 to 2 propose, on FIFO links. Each of the last two must win in some run.
+/// Adds a workload in which processes 0 to 2 propose, like [`two_proposals`]. Each of the last two must win in some
+/// run.
 pub fn three_proposals<A: ConsensusActor>(system: System<A, Decisions>) -> System<A, Decisions> {
     let system = two_proposals(system).script(2, Script::at_any_time([Propose(3)]));
     system.sometimes("the last proposal wins").history(|decisions| decisions.decided.contains(&3))

@@ -44,14 +44,15 @@ pub fn overlapping<A: RegisterActor, J: RegisterChecker>(system: System<A, Opera
         .history(|operations| operations.refused)
 }
 
-/// Adds a workload in which the reader crashes, recovers and reads again, while messages are lost and duplicated.
+/// Adds a workload in which the reader crashes, recovers and reads again, while messages are lost and duplicated. It
+/// [keeps](System::with_defaults) the faults that the system already has.
 pub fn restarted_reader<A: RegisterActor, J: RegisterChecker>(
     system: System<A, Operations<J>>,
 ) -> System<A, Operations<J>> {
+    let network = Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited);
     in_sequence(system, &[&[Write(1)], &[Read, Read]])
         .without_property("termination")
-        .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
-        .crash_recovery(Faults::at_most(1).among([1]))
+        .with_defaults(|system| system.network(network).crash_recovery(Faults::at_most(1).among([1])))
 }
 
 /// Adds a workload for simulation, in which every process runs `operations` operations in sequence. The first `writers`

@@ -43,7 +43,8 @@
 //!
 //! A *budget* limits the environment: a run that has used it up continues without further faults. A *state constraint*
 //! ([`System::explore_while`], called a *cut* in the API) truncates runs instead. A *filter*
-//! ([`System::filter_messages`], [`System::filter_timers`]) excludes some events from all runs. The report lists each.
+//! ([`System::filter_messages`], [`System::filter_timers`], [`System::filter_requests`]) excludes some events from all
+//! runs. The report lists each.
 //!
 //! # State reduction
 //!
@@ -67,6 +68,7 @@ mod claim;
 mod claims;
 mod clock;
 mod dead;
+mod defaults;
 mod describe;
 mod diagram;
 mod effects;
@@ -269,6 +271,7 @@ impl<A: Module, H: Data> System<A, H> {
     pub fn network(mut self, network: Network) -> Self {
         network.refuse_nonsense(self.actors.len());
         self.rules.network = network;
+        self.rules.explicit.network = true;
         self
     }
 
@@ -277,6 +280,7 @@ impl<A: Module, H: Data> System<A, H> {
         let stops = faults.into();
         stops.refuse_nonsense("crash-stop", self.actors.len());
         self.rules.stops = stops;
+        self.rules.explicit.stops = true;
         self
     }
 
@@ -298,6 +302,7 @@ impl<A: Module, H: Data> System<A, H> {
         let recoveries = faults.into();
         recoveries.refuse_nonsense("crash-recovery", self.actors.len());
         self.rules.recoveries = recoveries;
+        self.rules.explicit.recoveries = true;
         self
     }
 
@@ -357,6 +362,7 @@ impl<A: Module, H: Data> System<A, H> {
             "omission: `at_once` does not apply, because omissions affect single messages"
         );
         self.rules.omissions = omissions;
+        self.rules.explicit.omissions = true;
         self
     }
 
@@ -400,6 +406,7 @@ impl<A: Module, H: Data> System<A, H> {
     pub fn timing(mut self, timing: Timing) -> Self {
         timing.refuse_nonsense();
         self.rules.timing = timing;
+        self.rules.explicit.timing = true;
         self
     }
 
@@ -407,6 +414,7 @@ impl<A: Module, H: Data> System<A, H> {
     /// infinite. With a budget of 0, no process ever times out.
     pub fn firings(mut self, budget: u8) -> Self {
         self.rules.firings = budget.into();
+        self.rules.explicit.firings = true;
         self
     }
 

@@ -5,6 +5,7 @@
 
 use super::assertions::Assertions;
 use super::dead::DeadMessages;
+use super::defaults::Explicit;
 use super::fairness::{Fair, FairAction, FairStep, Fairness, Stated};
 use super::fault::{CrashKind, Faults, Spent};
 use super::global::Step;
@@ -29,6 +30,7 @@ pub(crate) struct Rules {
     pub timing: Timing,
     /// The number of times that each timer of each process may fire.
     pub firings: Limit,
+    pub explicit: Explicit,
     pub fairness: Stated,
     /// Whether a liveness property is stated: then every fate of a message is a step.
     pub live: bool,
@@ -61,6 +63,7 @@ impl Rules {
             byzantine: Faults::none(),
             timing: Timing::Asynchronous,
             firings: Limit::Unlimited,
+            explicit: Explicit::default(),
             fairness: Stated::default(),
             live: false,
             losses_are_steps: false,
