@@ -129,7 +129,7 @@ impl Source for Pools {
     }
 
     fn offers(&self, id: usize, process: u32) -> Vec<(u32, Sort)> {
-        let offers = self.system.offers(id, &self.processes.get(process));
+        let offers = unless_panics("a filter of requests", || self.system.offers(id, &self.processes.get(process)));
         offers.into_iter().map(|(local, sort)| (self.locals.number_shared(local), sort)).collect()
     }
 

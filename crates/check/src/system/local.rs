@@ -89,15 +89,17 @@ pub(crate) fn tick<S: Data, D: Data, T: Data, X: Data>(cell: &Cell<S, D, T, X>, 
 impl<A: Module, H: Data> System<A, H> {
     /// Returns the events by which process `id` can act by itself.
     pub(crate) fn offers(&self, id: usize, process: &Process<A>) -> Vec<(LocalOf<A>, Sort)> {
-        match process.life {
-            Life::Up(_) => {}
+        let state = match &process.life {
+            Life::Up(state) => state,
             Life::Down => return vec![(Local::Recover, Sort::Recover)],
             Life::Stopped | Life::Byzantine | Life::Panicked(_) => return Vec::new(),
-        }
+        };
         let mut offers = Vec::new();
         if process.waiting.is_none() {
             for request in self.requests(id, process.asked) {
-                offers.push((Local::Request(request.clone()), Sort::Request));
+                if self.rules.restrictions.allows_request(id, state, request) {
+                    offers.push((Local::Request(request.clone()), Sort::Request));
+                }
             }
         }
         for (timer, due) in process.timers.iter() {

@@ -1,4 +1,4 @@
-//! Restrictions: named limits on the messages that arrive and the timers that fire.
+//! Restrictions: named limits on the messages that arrive, the timers that fire and the requests that are made.
 
 use super::System;
 use super::assertions::typed;
@@ -15,11 +15,17 @@ pub(crate) struct Restrictions {
     pub descriptions: Vec<String>,
     messages: Vec<Arc<dyn Fn(usize, usize, &dyn Any) -> bool + Send + Sync>>,
     timers: Vec<Arc<dyn Fn(usize, &dyn Any) -> bool + Send + Sync>>,
+    requests: Vec<Arc<dyn Fn(usize, &dyn Any, &dyn Any) -> bool + Send + Sync>>,
 }
 
 impl Restrictions {
     pub fn has_filters(&self) -> bool {
-        !self.messages.is_empty() || !self.timers.is_empty()
+        !self.messages.is_empty() || !self.timers.is_empty() || !self.requests.is_empty()
+    }
+
+    /// Returns whether the application may make a request while `process` is in `state`.
+    pub(super) fn allows_request(&self, process: usize, state: &dyn Any, request: &dyn Any) -> bool {
+        self.requests.iter().all(|is_made| is_made(process, state, request))
     }
 
     /// Removes the outputs of a step of `process` that a filter excludes.
@@ -77,6 +83,39 @@ impl<A: Module, H: Data> System<A, H> {
         fires: impl Fn(usize, &A::Timer) -> bool + Send + Sync + 'static,
     ) -> Self {
         self.rules.restrictions.timers.push(Arc::new(move |process, timer| fires(process, typed(timer))));
+        self.restriction(description)
+    }
+
+    /// Lets a script make a request only while `is_made(process, state, request)` is true. Use it for a guard such as
+    /// "only at the primary", which saves the states in which a request has been refused. Reports list `description` as
+    /// a restriction.
+    ///
+    /// The script waits until the guard allows its next request, so a state may be quiescent before the script ends. A
+    /// simulation of a filtered system has no timed runs.
+    ///
+    /// ```
+    /// # use synod::broadcast::{Broadcast, uniform::Uniform};
+    /// # use synod::{check::check, quorum::Majority};
+    /// # use synod::system::{Script, System};
+    /// let system = System::new(vec![Uniform::<u8>::new(Majority::new(2)); 2])
+    ///     .script(0, Script::at_any_time([Broadcast(7)]))
+    ///     .script(1, Script::at_any_time([Broadcast(8)]))
+    ///     .always("process 0 broadcasts first")
+    ///     .processes(|all| all.get(0.into()).asked >= all.get(1.into()).asked);
+    /// check(&system).violates("process 0 broadcasts first", 1);
+    /// let replying = system.filter_requests("process 1 only replies", |process, state, _| {
+    ///     process == 0 || state.delivered.values().any(|from| from.contains(0))
+    /// });
+    /// check(&replying).verified();
+    /// ```
+    #[doc(alias = "guard")]
+    pub fn filter_requests(
+        mut self,
+        description: &str,
+        is_made: impl Fn(usize, &A::State, &A::Request) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        let requests = &mut self.rules.restrictions.requests;
+        requests.push(Arc::new(move |process, state, request| is_made(process, typed(state), typed(request))));
         self.restriction(description)
     }
 
