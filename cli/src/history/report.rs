@@ -19,6 +19,7 @@ pub enum Status {
 pub struct Report {
     model: Model,
     operations: usize,
+    answered: usize,
     clients: usize,
     ignored: Vec<(&'static str, Ignored)>,
     pub status: Status,
@@ -34,6 +35,7 @@ impl Report {
         Report {
             model,
             operations: 0,
+            answered: 0,
             clients: 0,
             ignored: Vec::new(),
             status: Status::TimedOut,
@@ -44,15 +46,21 @@ impl Report {
     }
 
     pub fn of(model: Model, history: &History) -> Self {
-        let (operations, clients) = (history.operation_count(), history.client_count());
-        Report { operations, clients, ignored: history.ignored().collect(), ..Report::new(model) }
+        Report {
+            operations: history.operation_count(),
+            answered: history.answered_count(),
+            clients: history.client_count(),
+            ignored: history.ignored().collect(),
+            ..Report::new(model)
+        }
     }
 
     pub fn headline(&self, args: &Judge) -> String {
         let model = self.model.name();
+        let answered = grouped(self.answered as u64);
         match self.status {
-            Status::Satisfied => format!("{model}: {}", self.size()),
-            Status::Violated => format!("not {model}: {}", self.size()),
+            Status::Satisfied => format!("{model}: {}, {answered} answered", self.size()),
+            Status::Violated => format!("not {model}: {}, {answered} answered", self.size()),
             Status::Unknown(limit) => format!("unknown whether {model}: {}", self.reason(limit, args)),
             Status::TimedOut => format!("unknown whether {model}: {TIMED_OUT}"),
         }
@@ -106,6 +114,7 @@ impl Report {
             "verdict": verdict,
             "reason": reason,
             "operations": self.operations,
+            "answered": self.answered,
             "clients": self.clients,
             "line": violation["line"],
             "anomaly": violation["anomaly"],

@@ -39,7 +39,7 @@ fn a_violation_shows_the_conflicting_operations() {
     let picture = directory.path().join("why.svg");
     let found = judge(&format!("--svg {}", picture.display()), STALE);
     let wanted = "\
-not linearizable: 5 operations by 4 clients
+not linearizable: 5 operations by 4 clients, 4 answered
 no valid order exists for these operations (as of line 10)
 
 client 0  | write 1 | | write 2 |
@@ -53,15 +53,25 @@ line 9 to line 10, client 2: read: 1
     let drawn = std::fs::read_to_string(&picture).expect("it was drawn");
     assert!(drawn.starts_with("<svg") && drawn.contains("read: 1"));
     let rows = judge("--json", STALE).json();
-    let fields = "model verdict reason operations clients line anomaly concerned cycle ignored initial";
+    let fields = "model verdict reason operations answered clients line anomaly concerned cycle ignored initial";
     assert_fields(&rows[0], &Vec::from_iter(fields.split(' ')));
     assert_eq!((&rows[0]["verdict"], &rows[0]["line"]), (&"violated".into(), &10.into()));
 }
 
 #[test]
+fn a_history_of_timeouts_has_an_unknown_verdict() {
+    let timeout = "0 :invoke :write 1\n0 :info :write 1\n";
+    let found = judge("", timeout);
+    assert_eq!(found.code, Some(3));
+    assert!(found.stdout.starts_with("unknown whether linearizable: no operation was answered"), "{}", found.stdout);
+    let found = judge("", &format!("{timeout}1 :invoke :read nil\n1 :ok :read 1\n"));
+    assert_eq!((found.code, found.stdout.as_str()), (Some(0), "linearizable: 2 operations by 2 clients, 1 answered\n"));
+}
+
+#[test]
 fn a_weaker_model_allows_more_and_a_state_limit_gives_an_unknown_verdict() {
     let found = judge("--model sequential", STALE);
-    assert_eq!((found.code, found.stdout.as_str()), (Some(0), "sequential: 5 operations by 4 clients\n"));
+    assert_eq!((found.code, found.stdout.as_str()), (Some(0), "sequential: 5 operations by 4 clients, 4 answered\n"));
     let found = judge("--max-states 1", STALE);
     let said = "unknown whether linearizable: the search of 5 operations by 4 clients exceeds 1 state; \
                 raise --max-states\n";
@@ -119,11 +129,11 @@ fn eventual_and_causal_consistency_do_not_imply_each_other() {
     let converged = include_str!("../../../examples/histories/converged.edn");
     let diverged = include_str!("../../../examples/histories/diverged.edn");
     let found = judge("--model eventual", converged);
-    assert_eq!((found.code, found.stdout.as_str()), (Some(0), "eventual: 4 operations by 2 clients\n"));
+    assert_eq!((found.code, found.stdout.as_str()), (Some(0), "eventual: 4 operations by 2 clients, 4 answered\n"));
     assert_eq!([converged, diverged].map(|history| judge("--model causal", history).code), [Some(1), Some(0)]);
     let found = judge("--model eventual", diverged);
     let expected = "\
-not eventual: 4 operations by 2 clients
+not eventual: 4 operations by 2 clients, 4 answered
 no order of the updates gives these final reads (as of line 8)
 
 client 0  | read: 1 |

@@ -38,7 +38,7 @@ impl History {
     }
 
     /// Checks the history against a model. Each search visits at most `max_states` states, of about 30 bytes each.
-    /// The verdict is also unknown if the check reaches the default limit on memory.
+    /// The verdict is also unknown if the check reaches the default limit on memory, or if no operation was answered.
     ///
     /// # Errors
     ///
@@ -54,6 +54,9 @@ impl History {
     ///
     /// See [`check`](Self::check).
     pub fn check_with(&self, model: Model, max_states: u64, on_violation: impl FnOnce()) -> Result<Verdict, Error> {
+        if self.answered_count() == 0 {
+            return Ok(Verdict::Unknown(Limit::Unanswered));
+        }
         if !memory::allows_graph(&self.0) {
             return Ok(Verdict::Unknown(Limit::AvailableMemory));
         }
@@ -75,6 +78,11 @@ impl History {
     /// Returns the number of operations that may have taken effect. Failed ones do not count.
     pub fn operation_count(&self) -> usize {
         self.0.effective().count()
+    }
+
+    /// Returns the number of operations that were answered with `ok`. The others constrain no order.
+    pub fn answered_count(&self) -> usize {
+        self.0.operations.iter().filter(|operation| operation.is_ok()).count()
     }
 
     /// Returns the number of clients with an operation that may have taken effect.
@@ -149,7 +157,7 @@ pub enum Verdict {
     Satisfied,
     /// The history violates the model.
     Violated(Violation),
-    /// The check reached a limit. This proves nothing.
+    /// The check reached a limit, or had nothing to check. This proves nothing.
     Unknown(Limit),
 }
 

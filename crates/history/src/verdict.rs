@@ -27,6 +27,8 @@ pub enum Limit {
     Ambiguity,
     /// The check reached the default limit on memory, which it shares with the model checker.
     AvailableMemory,
+    /// No operation succeeded. Such a history satisfies every model, whatever the store does.
+    Unanswered,
 }
 
 impl Display for Limit {
@@ -38,6 +40,7 @@ impl Display for Limit {
             Limit::AvailableMemory => {
                 "the check reached the memory limit; check a shorter history, or provide more memory"
             }
+            Limit::Unanswered => "no operation was answered with ok, so the history shows nothing about the store",
         })
     }
 }

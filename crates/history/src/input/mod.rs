@@ -14,7 +14,7 @@ pub use syntax::parse;
 
 use super::error::Error;
 use super::memory::{VALUE_BYTES, reserve};
-use super::operation::{History, Operation};
+use super::operation::{History, Ignored, Operation};
 use super::value::Value;
 use events::{Entry, Event, Kind};
 use serde::{Deserialize, Serialize};
@@ -70,7 +70,10 @@ pub fn read(input: impl Read, options: &Options) -> Result<History, String> {
     events::for_each(input, options.format, &mut |line, entry| pairing.add(line, entry))?;
     let (calls, mut history) = pairing.finish()?;
     if calls.is_empty() {
-        let ignored = history.ignored.iter().map(|(what, ignored)| format!("; {what}: {}", ignored.count));
+        let describe = |(what, Ignored { count, first_line }): (&&str, &Ignored)| {
+            format!("; {what}: {count} (the first on line {first_line})")
+        };
+        let ignored = history.ignored.iter().map(describe);
         return Err(format!("the history has no operations{}", String::from_iter(ignored)));
     }
     history.initial = options.initial.clone();

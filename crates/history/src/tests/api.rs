@@ -1,7 +1,7 @@
 //! The public interface.
 
 use super::{MAX_STATES, consecutive};
-use crate::{History, Model, Options, Verdict, Violation};
+use crate::{History, Limit, Model, Options, Verdict, Violation};
 
 fn check(operations: &str, options: &Options) -> Verdict {
     let history = History::read(consecutive(operations).as_bytes(), options).expect("a history");
@@ -37,4 +37,25 @@ fn invalid_input_is_an_error() {
     assert_eq!("".parse::<History>().unwrap_err().to_string(), "the history has no operations");
     let history: History = consecutive("0 ok write 1").parse().unwrap();
     assert!(history.check("eventual".parse().unwrap(), MAX_STATES).is_err());
+}
+
+#[test]
+fn a_history_without_an_answer_satisfies_no_model() {
+    for operations in ["0 info write 1; 1 info read nil", "0 fail write 1", "0 info write 1; 1 fail write 2"] {
+        let history: History = consecutive(operations).parse().unwrap();
+        for name in Model::names() {
+            let verdict = history.check(name.parse().unwrap(), MAX_STATES).unwrap();
+            assert!(matches!(verdict, Verdict::Unknown(Limit::Unanswered)), "{name}: {verdict}");
+        }
+    }
+    assert!(check("0 info write 1; 1 ok write 2", &Options::default()).is_satisfied());
+    let only_nil = check("0 info write 1; 1 ok read nil", &Options::default().ignore_nil_reads(true));
+    assert!(matches!(only_nil, Verdict::Unknown(Limit::Unanswered)), "{only_nil}");
+}
+
+#[test]
+fn a_file_without_events_names_its_first_line_that_is_none() {
+    let text = "\n// run 7\n{\"process\": 0, \"type\": \"invoke\", \"f\": \"read\"}\n";
+    let why = "the history has no operations; lines that are not events: 2 (the first on line 2)";
+    assert_eq!(text.parse::<History>().unwrap_err().to_string(), why);
 }

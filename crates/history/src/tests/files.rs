@@ -73,7 +73,7 @@ fn a_history_is_the_same_in_every_format() {
     }
     assert_eq!(operations(JSON.replace(',', ",\n  ").replace('{', "\n{\n").as_bytes()).map(|all| all.len()), Ok(3));
     let as_log = Options { format: Some(Format::Log), ..Options::default() };
-    let refusal = "the history has no operations; lines that are not events: 7";
+    let refusal = "the history has no operations; lines that are not events: 7 (the first on line 1)";
     assert_eq!(read(EDN.as_bytes(), &as_log).err().as_deref(), Some(refusal));
 }
 
