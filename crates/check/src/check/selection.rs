@@ -23,6 +23,7 @@ impl Scope {
 }
 
 /// A [`Scope`], resolved against the properties of a subject. The index after the last property is "no panic".
+#[derive(Clone)]
 pub(super) struct Selection {
     /// The name and kind of each property, if it is selected.
     properties: Vec<Option<(&'static str, Kind)>>,

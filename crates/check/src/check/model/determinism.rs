@@ -1,5 +1,5 @@
-//! Detects steps and properties whose results do not depend on the state alone, and a symmetry that a property
-//! contradicts.
+//! Detects steps and properties whose results do not depend on the state alone. The same replays give the sample of
+//! states on which a symmetry is [validated](super::validation).
 //!
 //! The search records a [`Digest`] of each expansion. Expanding a stored state again would show little, because a hash
 //! map inside it keeps the seed of its ancestors. So each replay starts from new initial states, computes every state
@@ -9,6 +9,7 @@ use super::block::{NONE, NodeId};
 use super::search::Outcome;
 use super::space::{Space, Successor, kind};
 use super::store::Store;
+use super::validation::{Missed, search_detour};
 use crate::check::Options;
 use crate::check::conditions::decides;
 use crate::check::hash::{Set, pair};
@@ -83,6 +84,7 @@ where
             Difference::Symmetry { name, shown } => {
                 refuse(format!("the symmetry is false: {name} distinguishes a state from its representative"), shown)
             }
+            Difference::Missed(missed) => missed.refuse(),
         }
     };
     for_each_sample(outcome, options, store.id_limit(), &|node| store.parent(node), replay);
@@ -140,6 +142,7 @@ fn add_with_ancestors(mut node: NodeId, parent: &dyn Fn(NodeId) -> Option<NodeId
 enum Difference {
     Result(String),
     Symmetry { name: String, shown: String },
+    Missed(Missed),
 }
 
 struct Replay<'a, M: Model> {
@@ -217,7 +220,7 @@ impl<M: Model<State: Clone + Debug + Hash + PartialEq>> Replay<'_, M> {
     }
 
     /// The search evaluates the properties only on representatives, and the boundary only on the original states.
-    fn compare_with_representative(&self, state: M::State) -> Result<(), Difference> {
+    fn compare_with_representative(&mut self, state: M::State) -> Result<(), Difference> {
         let model = self.space.model;
         let representative = self.space.represent(state.clone());
         // A property that panics on both states is reported by the search.
@@ -231,7 +234,16 @@ impl<M: Model<State: Clone + Debug + Hash + PartialEq>> Replay<'_, M> {
         {
             format!("\"{}\"", property.name)
         } else {
-            return Ok(());
+            if state == representative || !model.within_boundary(&state) {
+                return Ok(());
+            }
+            return match search_detour(self.space, self.store, self.outcome, state) {
+                Ok(steps) => {
+                    self.steps += steps;
+                    Ok(())
+                }
+                Err(missed) => Err(Difference::Missed(missed)),
+            };
         };
         let shown = format!("the state: {}\nits representative: {}", readable(&state), readable(&representative));
         Err(Difference::Symmetry { name, shown })

@@ -2,7 +2,8 @@
 //!
 //! [`search`] explores the [`space`] of states level by level. In each thread, a [`worker`] claims batches, an
 //! [`expander`] computes their successors, and a [`writer`] adds those to the [`store`]. [`determinism`] repeats the
-//! search, [`run`] replays each counterexample, and [`verdicts`] writes the report. [`replay`] serves the Explorer.
+//! search, [`validation`] tests a symmetry, [`run`] replays each counterexample, and [`verdicts`] writes the report.
+//! [`replay`] serves the Explorer.
 
 mod any;
 mod block;
@@ -16,6 +17,7 @@ mod states;
 mod store;
 mod symmetric;
 mod table;
+mod validation;
 mod verdicts;
 mod walk;
 mod worker;
@@ -42,8 +44,6 @@ use std::hash::Hash;
 use std::num::NonZeroUsize;
 use std::sync::Mutex;
 use store::Store;
-
-const SYMMETRY: &str = "each state behaves like its representative (properties validated on a sample of states)";
 
 /// Prepares a check of any stateright model, in place of `model.checker().spawn_bfs()`. For an `ActorModel`,
 /// [`check`](super::check()) is faster. For symmetry reduction, see [`Symmetric`].
@@ -172,7 +172,11 @@ where
         determinism::test(&space, &store, &outcome, options);
         outcome.is_complete = outcome.totals.limit.get().is_none();
     }
-    conclude(&space, &store, outcome, options)
+    let assumption = match symmetry {
+        Some(_) if outcome.is_complete => validation::search_unreduced(&space, &outcome, options),
+        _ => symmetry.map(|_| validation::UNVALIDATED.to_string()),
+    };
+    conclude(&space, &store, outcome, options, assumption)
 }
 
 /// Makes random walks, and then searches the states that they have visited.
@@ -194,12 +198,20 @@ where
     outcome.totals = totals;
     outcome.is_complete = false;
     outcome.findings.leaves_boundary = leaves_boundary;
-    let (report, runs) = conclude(&space, &store, outcome, &Options { threads: unlimited.threads, ..options.clone() });
+    let options = Options { threads: unlimited.threads, ..options.clone() };
+    let assumption = space.symmetry.map(|_| validation::UNVALIDATED.to_string());
+    let (report, runs) = conclude(&space, &store, outcome, &options, assumption);
     (Report { walked: Some(walked), ..report }, runs)
 }
 
-/// Decides each selected property, and replays its run.
-fn conclude<M>(space: &Space<'_, M>, store: &Store<'_, M>, mut outcome: Outcome, options: &Options) -> Found<M::State>
+/// Decides each selected property, and replays its run. `symmetry` is what remains assumed of the symmetry.
+fn conclude<M>(
+    space: &Space<'_, M>,
+    store: &Store<'_, M>,
+    mut outcome: Outcome,
+    options: &Options,
+    symmetry: Option<String>,
+) -> Found<M::State>
 where
     M: Model<State: Clone + Debug + Hash + PartialEq, Action: Debug>,
 {
@@ -221,6 +233,6 @@ where
         }));
         runs.push(states);
     }
-    let declared = space.symmetry.map(|_| SYMMETRY.to_string()).into_iter().chain(space.selection.assumption());
+    let declared = symmetry.into_iter().chain(space.selection.assumption());
     (verdicts::report(outcome, options, properties, declared.collect(), panic), runs)
 }

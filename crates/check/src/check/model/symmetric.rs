@@ -19,8 +19,10 @@ use std::hash::Hash;
 /// shortest run of the model itself.
 ///
 /// A state and its representative must satisfy the same properties, and their steps must correspond. Symmetric states
-/// may have different representatives, which only costs time. The properties and the boundary are compared on a sample
-/// of states, and the steps are not, so the report lists the symmetry as an assumption.
+/// may have different representatives, which only costs time. A complete search validates this, and the model is
+/// [refused](Refused) if the symmetry would change a verdict. The validation is complete for a model with at most
+/// 100,000 states without symmetry. A larger one is validated on that number of states and on a sample of the others,
+/// and the report lists the symmetry as an assumption.
 ///
 /// A check of an `eventually` property is refused, because a cycle of representatives need not be a cycle of states.
 /// Select the other properties with [`Check::only`](crate::check::Check::only).
