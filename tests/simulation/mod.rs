@@ -1,6 +1,7 @@
 //! Simulation: every run is a run of the system, the seed determines the run, and bugs are found and shrunk.
 
 mod application;
+mod complete;
 mod defaults;
 mod determinism;
 mod faults;

@@ -148,7 +148,7 @@ fn simulate(
 }
 
 pub(crate) fn words(simulated: &Simulated, case: &Case) -> String {
-    let Simulated { runs, events, rests, reached, fallen } = simulated;
+    let Simulated { runs, events, rests, reached, fallen, .. } = simulated;
     let seen = format!("{} in {}", counted(*events, "event"), counted(*runs, "run"));
     let Some(Fallen { property, seed, .. }) = fallen else {
         let properties = case.system.properties().into_iter();
@@ -156,7 +156,7 @@ pub(crate) fn words(simulated: &Simulated, case: &Case) -> String {
         let missed: Vec<&str> = missed.map(|(name, _)| name).collect();
         let missed = if missed.is_empty() { String::new() } else { format!("; never reached: {}", missed.join(", ")) };
         let ended = if case.system.is_soak() { "completed the workload" } else { "became quiescent" };
-        return format!("no violation in {seen}, of which {} {ended}{missed}", grouped(*rests));
+        return format!("no violation in {seen}, of which {} {ended}{missed}{}", grouped(*rests), unchecked(simulated));
     };
     let word = match case.expects {
         Expectation::Verified => "violated".to_string(),
@@ -168,6 +168,14 @@ pub(crate) fn words(simulated: &Simulated, case: &Case) -> String {
         }
     };
     format!("{word}: {property}, in the run from seed {seed}, after {seen}")
+}
+
+/// Returns the end of a result that names the properties that no run has checked. It is empty if there are none.
+pub(crate) fn unchecked(simulated: &Simulated) -> String {
+    match simulated.unchecked.as_slice() {
+        [] => String::new(),
+        names => format!("; not checked: {}", names.join(", ")),
+    }
 }
 
 #[cfg(test)]
@@ -210,6 +218,14 @@ mod tests {
         let (exit, results, _) = simulated(&["flood/broken"], 1_000, false);
         assert_eq!(exit, Exit::NotSo, "{results}");
         assert!(results.starts_with("flood/broken: violated: delivered at most once, in the run"), "{results}");
+    }
+
+    #[test]
+    fn the_result_names_the_properties_that_no_run_has_checked() {
+        let case = &samples::algorithms()[0].systems[0];
+        let simulated = Simulated { unchecked: vec!["termination", "fairness"], ..Simulated::default() };
+        assert!(words(&simulated, case).ends_with("; not checked: termination, fairness"));
+        assert!(!words(&Simulated::default(), case).contains("not checked"));
     }
 
     #[test]

@@ -30,7 +30,10 @@ fn a_simulation_prints_one_json_line_and_is_deterministic() {
     let ended = run(command);
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""));
     let row = &ended.json()[0];
-    assert_fields(row, &["system", "seed", "runs", "events", "rests", "reached", "violated", "as_expected"]);
+    assert_fields(
+        row,
+        &["system", "seed", "runs", "events", "rests", "reached", "unchecked", "violated", "as_expected"],
+    );
     assert_eq!((row["seed"].as_u64(), row["events"].as_u64()), (Some(7), Some(2_000)));
     assert!(row["violated"].is_null() && row["as_expected"] == true);
     assert_eq!(run(command).stdout, ended.stdout);

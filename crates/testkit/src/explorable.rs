@@ -104,6 +104,8 @@ pub struct Simulated {
     pub rests: u64,
     /// The `sometimes` properties that were satisfied.
     pub reached: Vec<&'static str>,
+    /// The properties that no run has checked.
+    pub unchecked: Vec<&'static str>,
     /// The violation that ended the simulation, if any.
     pub fallen: Option<Fallen>,
 }
@@ -123,13 +125,14 @@ pub struct Fallen {
 impl From<Result<Summary, Box<Failure<AnyActor, AnyData>>>> for Simulated {
     fn from(result: Result<Summary, Box<Failure<AnyActor, AnyData>>>) -> Self {
         let failure = match result {
-            Ok(Summary { runs, events, rests, reached }) => {
-                return Simulated { runs, events, rests, reached, fallen: None };
+            Ok(Summary { runs, events, rests, reached, unchecked }) => {
+                return Simulated { runs, events, rests, reached, unchecked, fallen: None };
             }
             Err(failure) => failure,
         };
-        let Summary { runs, events, rests, reached } = failure.summary_before().clone();
+        let Summary { runs, events, rests, reached, mut unchecked } = failure.summary_before().clone();
+        unchecked.retain(|property| *property != failure.property && failure.run.unchecked.contains(property));
         let fallen = Some(Fallen { property: failure.property, seed: failure.run.seed, shrunk: failure.shrink() });
-        Simulated { runs: runs + 1, events: events + failure.run.events, rests, reached, fallen }
+        Simulated { runs: runs + 1, events: events + failure.run.events, rests, reached, unchecked, fallen }
     }
 }

@@ -4,7 +4,7 @@ use crate::exit::Exit;
 use crate::interrupt::Interrupt;
 use crate::output::program;
 use crate::select::Chosen;
-use crate::simulate::words;
+use crate::simulate::{unchecked, words};
 use crate::text::counted;
 use std::time::{Duration, Instant};
 use synod_testkit::Explorable;
@@ -33,7 +33,9 @@ impl Soak {
                 None if interrupt.has_come() => (Exit::Incomplete, "the simulation was interrupted".to_string()),
                 None => {
                     let (runs, finished) = (counted(simulated.runs, "run"), simulated.rests);
-                    (Exit::Fine, format!("sampled: no violation in {runs}, of which {finished} completed the workload"))
+                    let sampled =
+                        format!("sampled: no violation in {runs}, of which {finished} completed the workload");
+                    (Exit::Fine, sampled + &unchecked(&simulated))
                 }
             },
         };

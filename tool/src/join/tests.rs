@@ -92,7 +92,7 @@ fn an_unexpected_violation_is_not_hidden_by_an_expected_one() {
         let origin = format!(
             r#"{{"share":"{share}","command":"simulate --runs 4 --seed 1","version":"1","exit":{exit},"more":false}}"#
         );
-        let counts = r#""seed":1,"runs":1,"events":5,"rests":0,"reached":[]"#;
+        let counts = r#""seed":1,"runs":1,"events":5,"rests":0,"reached":[],"unchecked":[]"#;
         let violated = format!(r#"{{"property":"{violated}","seed":2,"steps":3}}"#);
         format!(r#"{{"system":"a/b",{counts},"violated":{violated},"as_expected":{as_expected},"shard":{origin}}}"#)
     };

@@ -13,6 +13,7 @@ pub struct Row {
     events: u64,
     rests: u64,
     reached: Vec<String>,
+    unchecked: Vec<String>,
     violated: Option<Violation>,
     as_expected: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -29,7 +30,7 @@ struct Violation {
 impl Row {
     /// The line of a system.
     pub fn new(system: &str, seed: u64, simulated: &Simulated, as_expected: bool, shard: Option<Origin>) -> Self {
-        let Simulated { runs, events, rests, reached, fallen } = simulated;
+        let Simulated { runs, events, rests, reached, unchecked, fallen } = simulated;
         let violated = fallen.as_ref().map(|Fallen { property, seed, shrunk }| Violation {
             property: property.to_string(),
             seed: *seed,
@@ -42,6 +43,7 @@ impl Row {
             events: *events,
             rests: *rests,
             reached: reached.iter().map(ToString::to_string).collect(),
+            unchecked: unchecked.iter().map(ToString::to_string).collect(),
             violated,
             as_expected,
             shard,
@@ -65,6 +67,7 @@ impl Shared for Row {
             all.runs += share.runs;
             all.events += share.events;
             all.rests += share.rests;
+            all.unchecked.retain(|property| share.unchecked.contains(property));
             for property in share.reached {
                 if !all.reached.contains(&property) {
                     all.reached.push(property);

@@ -17,6 +17,19 @@ impl Rules {
             && self.nothing_keeps_coming(cells, state, &steps)
     }
 
+    /// Returns whether only a fault can change the state. No fault has to happen, so a run that stays here forever is
+    /// fair, whatever fairness is assumed.
+    #[cfg(feature = "runtime")]
+    pub(crate) fn is_terminal<M: Cells>(&self, cells: &mut M, state: &StateIn<M>) -> bool {
+        let mut steps = Vec::new();
+        self.enabled(cells, state, &mut steps);
+        steps.iter().filter(|enabled| !enabled.step.is_fault()).all(|enabled| {
+            let mut next = state.clone();
+            self.perform_enabled(cells, &mut next, enabled);
+            next == *state
+        })
+    }
+
     /// Returns whether a step has to happen, and changes the state.
     pub(crate) fn is_pending<M: Cells>(&self, cells: &mut M, state: &StateIn<M>, enabled: &Enabled<M>) -> bool {
         enabled.duty == Duty::Due && self.changes(cells, state, enabled)

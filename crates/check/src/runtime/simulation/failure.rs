@@ -3,6 +3,7 @@
 use super::repetition::{ADVICE, common_result, twice};
 use super::stepwise::SCRIPTS_FINISH;
 use super::swarm::Plan;
+use super::watch::{Watch, a_property_panics};
 use super::{Run, Simulation, Summary, scripted};
 use crate::event::{Data, Module};
 use crate::system::{
@@ -135,6 +136,7 @@ impl<A: Module, H: Data> Failure<A, H> {
         common_result(steps.len(), &|hasher| {
             let mut state = twice(|| system.rules.initial(&mut Plain(&system)))?;
             state.hash(hasher);
+            let mut watch = Watch::new(&system, property, &state);
             for step in steps {
                 if may_be_enabled::<A, H>(step, &state) && is_enabled(&system, &state, step) {
                     state = twice(|| {
@@ -143,9 +145,10 @@ impl<A: Module, H: Data> Failure<A, H> {
                         next
                     })?;
                     state.hash(hasher);
+                    watch.follow(&state);
                 }
             }
-            twice(|| falls(&system, property, &state))
+            twice(|| watch.is_violated(&state))
         })
     }
 
@@ -204,6 +207,10 @@ impl<A: Module, H: Data> Failure<A, H> {
         {
             trace.add_panic(&panic);
         }
+        let is_liveness = |property: &Property<A, H>| property.name == self.property && property.kind.is_liveness();
+        if !self.is_stuck() && system.properties().iter().any(is_liveness) {
+            trace.loop_start = Some(trace.steps.len() + 1);
+        }
         trace
     }
 
@@ -253,11 +260,12 @@ impl<A: Module, H: Data> Failure<A, H> {
         let property = system.properties().iter().find(|property| property.name == self.property);
         let mut state = system.rules.initial(&mut Plain(&system));
         let (mut taken, is_process_panic) = (Vec::new(), search.is_process_panic);
-        let violates = |state: &State<A, H>| match is_process_panic {
+        let mut watch = Watch::new(&system, property, &state);
+        let violates = |watch: &Watch<'_, A, H>, state: &State<A, H>| match is_process_panic {
             true => system.has_panicked(state),
-            false => falls(&system, property, state),
+            false => watch.is_violated(state),
         };
-        if violates(&state) {
+        if violates(&watch, &state) {
             return Some(taken);
         }
         for step in steps {
@@ -273,7 +281,8 @@ impl<A: Module, H: Data> Failure<A, H> {
                 return None;
             }
             taken.push(step.clone());
-            if violates(&state) {
+            watch.follow(&state);
+            if violates(&watch, &state) {
                 return Some(taken);
             }
         }
@@ -312,30 +321,6 @@ fn may_be_enabled<A: Module, H: Data>(step: &Action<A>, state: &State<A, H>) -> 
         Step::Deliver { envelope, .. } | Step::Lose(envelope) => state.network.contains(envelope),
         _ => true,
     }
-}
-
-/// Returns whether a state violates a property. `None` stands for "no panic".
-fn falls<A: Module, H: Data>(system: &System<A, H>, property: Option<&Property<A, H>>, state: &State<A, H>) -> bool {
-    let Some(property) = property else { return system.has_panicked(state) || a_property_panics(system, state) };
-    judged(system, property, state) == Ok(false)
-}
-
-/// Whether a property, a bound or the list of Byzantine messages panics in a state.
-fn a_property_panics<A: Module, H: Data>(system: &System<A, H>, state: &State<A, H>) -> bool {
-    system.properties().iter().any(|property| judged(system, property, state).is_err())
-        || caught(|| system.within_boundary(state)).is_err()
-        || caught(|| system.actions(state, &mut Vec::new())).is_err()
-}
-
-/// Returns whether a property holds in a state, or its panic message. A `finally` applies only to quiescent states.
-fn judged<A: Module, H: Data>(
-    system: &System<A, H>,
-    property: &Property<A, H>,
-    state: &State<A, H>,
-) -> Result<bool, String> {
-    let holds = caught(|| system.view(state, |view| property.predicate.holds(view)));
-    let is_early = || property.kind == Kind::Finally && !system.rules.quiescent(&mut Plain(system), state);
-    if holds != Ok(true) && is_early() { Ok(true) } else { holds }
 }
 
 impl<A: Module, H: Data> fmt::Debug for Failure<A, H> {

@@ -1,5 +1,6 @@
 //! Checks a system's properties during a run.
 
+use super::obligation::{Obligation, Reach};
 use crate::event::{Data, Module};
 use crate::system::{Kind, Plain, Property, Reads, State, System};
 
@@ -46,6 +47,8 @@ pub(super) struct Judge<'a, A: Module, H: Data> {
     sometimes: Vec<&'a Property<A, H>>,
     pub reached: Vec<&'static str>,
     finally: Vec<&'a Property<A, H>>,
+    obligations: Vec<(&'a Property<A, H>, Obligation)>,
+    pub reach: Reach,
     every: u32,
     waited: u32,
     history_changed: bool,
@@ -56,12 +59,15 @@ impl<'a, A: Module, H: Data> Judge<'a, A, H> {
     pub fn new(system: &'a System<A, H>, judging: Judging) -> Self {
         let every = judging.interval();
         let of = |kind| system.properties().iter().filter(move |property| every > 0 && property.kind == kind).collect();
+        let obliging = |property: &'a Property<A, H>| Some((property, Obligation::of(property.kind)?));
         Judge {
             system,
             always: of(Kind::Always),
             sometimes: of(Kind::Sometimes),
             reached: Vec::new(),
             finally: of(Kind::Finally),
+            obligations: system.properties().iter().filter(|_| every > 0).filter_map(obliging).collect(),
+            reach: if every > 0 { Reach::States } else { Reach::Nothing },
             every,
             waited: 0,
             history_changed: false,
@@ -77,8 +83,12 @@ impl<'a, A: Module, H: Data> Judge<'a, A, H> {
             Reads::Messages | Reads::Everything => Depth::Everything,
         });
         // Quiescence depends on the whole state.
-        let quiescence = (!self.finally.is_empty()).then_some(Depth::Everything);
+        let quiescence = self.needs_last_state().then_some(Depth::Everything);
         read.chain(quiescence).max().unwrap_or(Depth::History)
+    }
+
+    fn needs_last_state(&self) -> bool {
+        !self.finally.is_empty() || !self.obligations.is_empty()
     }
 
     pub fn has_found(&self) -> bool {
@@ -91,6 +101,9 @@ impl<'a, A: Module, H: Data> Judge<'a, A, H> {
 
     /// Checks a state, if a check is due.
     pub fn judge(&mut self, state: &State<A, H>, first: bool) {
+        for (property, obligation) in &mut self.obligations {
+            obligation.follow(self.system, property, state);
+        }
         self.waited += 1;
         let due = self.every > 0 && (self.waited >= self.every || self.history_changed || first);
         if !due || self.has_found() {
@@ -115,13 +128,19 @@ impl<'a, A: Module, H: Data> Judge<'a, A, H> {
 
     /// Checks the final state of a run that has no events left.
     pub fn judge_rest(&mut self, state: &State<A, H>) {
-        if self.finally.is_empty() || self.has_found() {
+        if !self.needs_last_state() || self.has_found() {
             return;
         }
         let system = self.system;
         if system.rules.quiescent(&mut Plain(system), state) {
             let fallen = |property: &&&Property<A, H>| !system.view(state, |view| property.predicate.holds(view));
             self.found = self.finally.iter().find(fallen).map(|property| property.name);
+            self.reach = Reach::Quiescence;
+        }
+        if !self.has_found() && system.rules.is_terminal(&mut Plain(system), state) {
+            let unmet = self.obligations.iter().find(|(_, obligation)| !obligation.is_met);
+            self.found = unmet.map(|(property, _)| property.name);
+            self.reach = Reach::End;
         }
     }
 }

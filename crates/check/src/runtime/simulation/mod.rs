@@ -77,8 +77,9 @@
 //!
 //! # Limits
 //!
-//! - Except in soak systems, liveness properties are not checked, because a finite run says nothing about infinite
-//!   ones. A `finally` property is checked when a run becomes quiescent.
+//! - A `finally` property is checked when a run becomes quiescent. Except in soak systems, liveness properties are
+//!   checked only on a *complete* run: one that ends in a state that only a fault could change. `with_probability` is
+//!   checked only in soak systems. [`Run::unchecked`] and [`Summary::unchecked`] name the properties that remain.
 //! - In a timed run, random crashes happen during a batch, so an idle process stays up unless a [`Schedule`] stops it.
 //! - [`System::explore_while`] does not bound a timed run.
 
@@ -90,6 +91,7 @@ mod failure;
 mod judge;
 mod mirror;
 mod network;
+mod obligation;
 mod process;
 mod queue;
 mod repetition;
@@ -98,6 +100,7 @@ mod schedule;
 mod search;
 mod stepwise;
 mod swarm;
+mod watch;
 mod world;
 
 pub use application::Application;

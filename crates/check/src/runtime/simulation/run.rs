@@ -17,7 +17,7 @@ pub enum End {
     /// or leave the bounds of [`System::explore_while`]. A soak run also ends this way if a fault has blocked a script.
     /// Runs under fixed conditions do not.
     Stalled,
-    /// An `always` or `finally` property was violated, a handler panicked, or a soak run made no progress.
+    /// A property was violated, a handler panicked, or a soak run made no progress.
     Violated {
         /// The name of the property.
         property: &'static str,
@@ -66,6 +66,8 @@ pub struct Run<H> {
     pub counts: Counts,
     /// The `sometimes` properties that were satisfied.
     pub reached: Vec<&'static str>,
+    /// The properties that the run has [not checked](super#limits).
+    pub unchecked: Vec<&'static str>,
     /// The observer's history, for the part of the run that was checked.
     pub history: H,
     /// The panic message of a handler, observer or property, or the actor's contract violation.
@@ -89,13 +91,13 @@ pub struct Record<A: Module, H: Data> {
 impl<H> Run<H> {
     /// Creates a run without events.
     pub(super) fn new(seed: u64, history: H) -> Self {
-        let (time, counts, reached) = Default::default();
-        Run { seed, end: End::Events, events: 0, time, digest: 0, counts, reached, history, panic: None }
+        let (time, counts, reached, unchecked) = Default::default();
+        Run { seed, end: End::Events, events: 0, time, digest: 0, counts, reached, unchecked, history, panic: None }
     }
 
     pub(super) fn with_history<K>(self, history: K) -> Run<K> {
-        let Run { seed, end, events, time, digest, counts, reached, panic, .. } = self;
-        Run { seed, end, events, time, digest, counts, reached, history, panic }
+        let Run { seed, end, events, time, digest, counts, reached, unchecked, panic, .. } = self;
+        Run { seed, end, events, time, digest, counts, reached, unchecked, history, panic }
     }
 
     /// Returns the name of the violated property, if any.
@@ -124,6 +126,10 @@ impl<H> fmt::Display for Run<H> {
              {requests} requests, {lost} messages lost, {duplicated} duplicated, {crashes} crashes, \
              {restarts} restarts, {cuts} partitions, {full_disks} full disks)",
             self.seed, self.events
-        )
+        )?;
+        if self.violated().is_none() && !self.unchecked.is_empty() {
+            write!(f, "; not checked: {}", self.unchecked.join(", "))?;
+        }
+        Ok(())
     }
 }

@@ -15,6 +15,8 @@ pub struct Summary {
     pub rests: u64,
     /// The `sometimes` properties that were satisfied, in order of first occurrence.
     pub reached: Vec<&'static str>,
+    /// The properties that [no run has checked](super#limits).
+    pub unchecked: Vec<&'static str>,
 }
 
 impl<A: Module, H: Data> Simulation<A, H> {
@@ -54,7 +56,9 @@ impl<A: Module, H: Data> Simulation<A, H> {
     }
 
     fn search_all(&self, seeds: &mut dyn Iterator<Item = u64>, events: u64) -> Result<Summary, Box<Failure<A, H>>> {
-        let (mut summary, mut runner) = (Summary::default(), self.runner());
+        let unchecked = self.behaviour().claims().iter().map(|claim| claim.name).collect();
+        let mut summary = Summary { unchecked, ..Summary::default() };
+        let mut runner = self.runner();
         while summary.events < events
             && let Some(seed) = seeds.next()
         {
@@ -69,6 +73,7 @@ impl<A: Module, H: Data> Simulation<A, H> {
             // A run without events counts as one event, so that the search ends.
             summary.events += run.events.max(1);
             summary.rests += u64::from(run.end == End::Rest);
+            summary.unchecked.retain(|property| run.unchecked.contains(property));
             for property in run.reached {
                 if !summary.reached.contains(&property) {
                     summary.reached.push(property);

@@ -5,6 +5,7 @@
 
 use super::ErasedStep;
 use super::cache::{Map, Set, State, fold};
+use super::goals::Goals;
 use crate::random::Random;
 use crate::runtime::simulation::swarm::among;
 use std::time::Duration;
@@ -38,6 +39,7 @@ const FOCUSES: [Focus; 2] = [
 pub(super) struct Checkpoint<'a> {
     pub state: State<'a>,
     pub time: Duration,
+    pub goals: Goals,
     /// The messages that have been delivered and are still in flight.
     pub delivered: Set<u64>,
     /// The steps that lead to the state, if they are recorded.

@@ -178,7 +178,8 @@ impl<'a> Cache<'a> {
     ///
     /// Returns the message of the condition's panic.
     pub fn deviates(&mut self, condition: usize, reads: Reads, usual: bool, state: &State<'_>) -> Result<bool, String> {
-        let key = fold(fingerprint(state, reads), condition as u64);
+        // A `finally` condition is usually true for the check of a state, and usually false for the goals.
+        let key = fold(fingerprint(state, reads), 2 * condition as u64 + u64::from(usual));
         if self.usual.contains(&key) {
             return Ok(false);
         }

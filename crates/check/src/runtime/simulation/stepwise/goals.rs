@@ -1,6 +1,7 @@
-//! What a soak run must achieve: its temporal properties, and the end of its scripts.
+//! What a stepwise run must achieve: its temporal properties and, in a soak run, the end of its scripts.
 
 use super::cache::{Cache, State};
+use crate::runtime::simulation::obligation::LEAST_PROBABILITY;
 use crate::system::{Claimed, Kind, Reads, is_waiting};
 
 /// The property that a soak run violates if a script waits forever for a response.
@@ -41,6 +42,7 @@ pub struct Goal {
     is_confirmed: bool,
 }
 
+#[derive(Clone)]
 pub struct Goals {
     goals: Vec<Goal>,
     /// The step since which all lasting conditions have held.
@@ -67,7 +69,7 @@ impl Goals {
                 (Kind::Eventually, _) => goal(name, Rule::Once(condition), 0),
                 (Kind::AlwaysPossibly, _) => goal(name, Rule::Recurring(condition), 0),
                 (Kind::LeadsTo, Some(premise)) => goal(name, Rule::Response(premise, condition), 0),
-                (Kind::WithProbability(least), _) if least >= (1, 100).into() => {
+                (Kind::WithProbability(least), _) if least >= LEAST_PROBABILITY.into() => {
                     let failure = 1.0 - least.numerator() as f64 / least.denominator() as f64;
                     goal(name, Rule::Once(condition), FALSE_ALARM.log(failure).ceil() as u64)
                 }
@@ -76,6 +78,17 @@ impl Goals {
         }
         goals.push(goal(SCRIPTS_FINISH, Rule::Scripts, 1));
         Goals { goals, since: None, unstable: None }
+    }
+
+    /// Returns only the goals that each complete run must meet.
+    pub fn of_every_run(mut self) -> Self {
+        self.goals.retain(|goal| goal.reference_runs == 0);
+        self
+    }
+
+    /// Follows a run to its next state, without confirming any goal.
+    pub fn follow(&mut self, cache: &mut Cache<'_>, state: &State<'_>) -> Result<(), String> {
+        self.evaluate(cache, state, false)
     }
 
     /// Makes the goals need a new confirmation.

@@ -18,6 +18,7 @@ mod targeting;
 pub(super) use goals::SCRIPTS_FINISH;
 
 use super::application::AnyApplication;
+use super::obligation::Reach;
 use super::swarm::is_branching;
 use super::{Conditions, Counts, End, Judging, RUN_EVENTS, Run};
 use crate::random::Random;
@@ -28,6 +29,7 @@ use crate::system::{
 use branches::{Branches, Checkpoint};
 use cache::{Cache, Set, State, fold};
 use event::{Class, Event};
+use goals::Goals;
 use scheduler::Scheduler;
 use std::time::Duration;
 use strategy::Strategy;
@@ -65,6 +67,9 @@ struct Progress<'a> {
     scheduler: Scheduler,
     /// The indices of the properties that are still checked.
     open: Vec<usize>,
+    /// The temporal properties on the current branch. A soak run has goals of its own.
+    goals: Goals,
+    reach: Reach,
     /// Hashes of the local states and histories that the run has seen.
     seen: Set<u64>,
     /// The number of steps that may still be taken without finding a new one.
@@ -102,11 +107,15 @@ impl<'a> Runner<'a> {
             Ok(end) => progress.run.end = end,
             Err(panic) => (progress.run.end, progress.run.panic) = (End::Violated { property: NO_PANIC }, Some(panic)),
         }
+        progress.run.unchecked = progress.reach.unchecked(&mut self.claims.iter().map(|it| (it.name, it.kind)));
         progress.run.with_history(progress.state.history.value().clone())
     }
 
     fn start(&mut self, seed: u64, random: Random, branches: Option<Branches<'a>>, open: Vec<usize>) -> Progress<'a> {
+        let is_checked = self.interval > 0;
         Progress {
+            goals: Goals::new(if is_checked { &self.claims } else { &[] }, self.bounds.len()).of_every_run(),
+            reach: if is_checked { Reach::States } else { Reach::Nothing },
             run: Run::new(seed, ()),
             state: self.rules.initial(&mut self.cache),
             scheduler: self.scheduler(random, branches.is_some()),
@@ -133,9 +142,10 @@ impl<'a> Runner<'a> {
             let end = self.drive(progress, limit)?;
             let goes_on = matches!(end, End::Rest | End::Stalled) && progress.run.events < limit.min(RUN_EVENTS);
             let next = progress.branches.as_mut().filter(|_| goes_on).and_then(Branches::start);
-            let Some((Checkpoint { state, time, delivered, steps }, random)) = next else { return Ok(end) };
+            let Some((Checkpoint { state, time, goals, delivered, steps }, random)) = next else { return Ok(end) };
             progress.scheduler = self.scheduler(random, true);
             (progress.state, progress.run.time, progress.scheduler.delivered) = (state, time, delivered);
+            progress.goals = goals;
             self.steps = steps;
             progress.seen.clear();
             progress.until_stalled = STALLED_AFTER;
@@ -162,6 +172,7 @@ impl<'a> Runner<'a> {
             {
                 return Ok(End::Violated { property });
             }
+            progress.goals.follow(&mut self.cache, &progress.state)?;
             if progress.run.events >= limit {
                 return Ok(End::Events);
             }
@@ -171,10 +182,24 @@ impl<'a> Runner<'a> {
                 if let Some(property) = self.check(progress, &enabled)? {
                     return Ok(End::Violated { property });
                 }
-                let is_quiescent = self.rules.quiescent(&mut self.cache, &progress.state);
-                return Ok(if is_quiescent { End::Rest } else { End::Stalled });
+                return self.end(progress);
             }
         }
+    }
+
+    /// Returns the end of a branch that takes no further step. If it cannot take one, its temporal properties apply.
+    fn end(&mut self, progress: &mut Progress<'a>) -> Result<End, String> {
+        if !self.rules.quiescent(&mut self.cache, &progress.state) {
+            return Ok(End::Stalled);
+        }
+        if self.rules.live && self.interval > 0 && self.rules.is_terminal(&mut self.cache, &progress.state) {
+            progress.reach = Reach::End;
+            progress.goals.rest(&mut self.cache, &progress.state)?;
+            if let Some(goal) = progress.goals.open().next() {
+                return Ok(End::Violated { property: goal.name });
+            }
+        }
+        Ok(End::Rest)
     }
 
     fn has_panicked(&mut self, state: &State<'a>) -> bool {
@@ -188,13 +213,16 @@ impl<'a> Runner<'a> {
         progress: &mut Progress<'a>,
         enabled: &[Candidate<'a>],
     ) -> Result<Option<&'static str>, String> {
-        let Progress { state, open, run, .. } = progress;
+        let Progress { state, open, run, reach, .. } = progress;
         let (mut place, mut quiescent) = (0, None);
         while let Some(&index) = open.get(place) {
             place += 1;
             let Claimed { name, kind, reads, .. } = self.claims[index];
-            if kind == Kind::Finally && !*quiescent.get_or_insert_with(|| self.is_quiescent(state, enabled)) {
-                continue;
+            if kind == Kind::Finally {
+                if !*quiescent.get_or_insert_with(|| self.is_quiescent(state, enabled)) {
+                    continue;
+                }
+                *reach = Reach::Quiescence.max(*reach);
             }
             if !self.cache.deviates(index, reads, kind != Kind::Sometimes, state)? {
                 continue;
@@ -295,10 +323,11 @@ impl<'a> Runner<'a> {
 impl Progress<'_> {
     /// In a branching run, notes the state that `steps` have led to, which may end the branch.
     fn note_visit(&mut self, steps: &Option<Vec<ErasedStep>>) {
-        let Progress { branches: Some(branches), state, run, scheduler, .. } = self else { return };
+        let Progress { branches: Some(branches), state, run, scheduler, goals, .. } = self else { return };
         let checkpoint = || Checkpoint {
             state: state.clone(),
             time: run.time,
+            goals: goals.clone(),
             delivered: scheduler.delivered.clone(),
             steps: steps.clone(),
         };

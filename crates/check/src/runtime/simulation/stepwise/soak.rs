@@ -10,6 +10,7 @@ use super::targeting::Targeting;
 use super::{Candidate, Progress, Runner};
 use crate::random::Random;
 use crate::runtime::simulation::End;
+use crate::runtime::simulation::obligation::Reach;
 use crate::runtime::simulation::swarm::among;
 use crate::system::{Cells, Kind, NO_PANIC, Standing, Step};
 
@@ -129,9 +130,12 @@ impl<'a> Runner<'a> {
         // Such a property may rely on the last messages of a crashed process.
         injector.drops_last_messages &= self.claims.iter().all(|claim| claim.kind != Kind::AlwaysPossibly);
         let (end, missed) = self.pursue(progress, injector, limit)?;
+        // A bound may have prevented the steps that meet a goal.
+        let is_checked = self.bounds.is_empty() && self.interval > 0;
+        if is_checked && end == End::Rest {
+            progress.reach = Reach::Goals;
+        }
         for goal in &missed {
-            // A bound may have prevented the steps that meet the goal.
-            let is_checked = self.bounds.is_empty() && self.interval > 0;
             if is_checked && (progress.requires(goal) || !self.is_met_without_faults(goal)) {
                 return Ok(End::Violated { property: goal.name });
             }

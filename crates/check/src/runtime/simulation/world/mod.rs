@@ -11,6 +11,7 @@ mod time;
 use super::chance::{Chance, Span, halves, nanoseconds};
 use super::mirror::{Footprint, LastWords, Mirror, act};
 use super::network::Links;
+use super::obligation::Reach;
 use super::process::{Arrival, Ending, Process};
 use super::queue::Queue;
 use super::run::{Counts, End, Run};
@@ -228,6 +229,7 @@ impl<'a, A: Module, H: Data> World<'a, A, H> {
             Err(message) => (End::Violated { property: NO_PANIC }, Some(message)),
         };
         let mirror = self.mirror.as_ref();
+        let reach = mirror.map_or(Reach::Nothing, |mirror| mirror.judge.reach);
         Run {
             seed,
             end,
@@ -236,6 +238,7 @@ impl<'a, A: Module, H: Data> World<'a, A, H> {
             digest: self.digest,
             counts: self.counts,
             reached: mirror.map(|mirror| mirror.judge.reached.clone()).unwrap_or_default(),
+            unchecked: reach.unchecked(&mut self.system.properties().iter().map(|it| (it.name, it.kind))),
             history: mirror
                 .map_or_else(|| self.system.first_history().clone(), |mirror| (*mirror.state.history).clone()),
             panic,
