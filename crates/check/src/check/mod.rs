@@ -67,6 +67,7 @@ mod engine;
 mod expander;
 mod findings;
 mod goals;
+mod graph;
 mod growth;
 mod hash;
 mod hash_order;
@@ -106,6 +107,7 @@ mod visited;
 mod walk;
 
 pub use cover::Cover;
+pub use graph::{Edge, StateGraph};
 pub use memory::{available as available_memory, resident as resident_memory};
 #[doc(hidden)]
 pub use model::{ActionText, Replay, Visit};

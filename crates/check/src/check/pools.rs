@@ -26,7 +26,7 @@ pub(super) struct Pools {
     pub(super) processes: Pool<dyn Content>,
     pub(super) envelopes: Pool<dyn Content>,
     pub(super) histories: Pool<dyn Content>,
-    locals: Pool<dyn Content>,
+    pub(super) locals: Pool<dyn Content>,
     seen: Pool<dyn Content>,
     fair_actions: Pool<FairAction>,
     calls: Calls,

@@ -131,7 +131,7 @@ pub use words::{Mark, readable};
 pub use {any::cursor, caught::catch_with_location, diagram::svg_with_roles};
 
 pub(crate) use aged::Aged;
-pub(crate) use any::{Behaviour, Chosen, Content, Item, Reduced, Seen, Untyped, in_words};
+pub(crate) use any::{Behaviour, Chosen, Content, Digested, Item, Reduced, Seen, Untyped, in_words};
 pub(crate) use caught::{caught, last_panic};
 pub(crate) use dead::{DeadMessages, reads_messages};
 pub(crate) use describe::counted;

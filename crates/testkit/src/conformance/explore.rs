@@ -4,12 +4,12 @@ use super::error::{Error, or_panic};
 use super::judge::{Judge, Kept};
 use super::report::{Refusal, Report, changes, listed};
 use super::specification::Specification;
-use super::visited::Visited;
 use super::{Conformance, Transition, crashes_after_saving};
 use ahash::HashMap;
 use stateright::Model;
+use std::cell::{Cell, OnceCell};
 use std::time::Instant;
-use synod::check::Walks;
+use synod::check::{StateGraph, Walks};
 use synod::random::Random;
 use synod::system::{AnyState, AnyStep};
 use synod_platform::budget::Budget;
@@ -35,12 +35,13 @@ impl Conformance {
     /// # Errors
     ///
     /// Fails if the specification cannot be read or evaluated, if the mapping's variables or the constants are not the
-    /// specification's, if a handler or the observer panics, or if the system has more states or
+    /// specification's, if a handler or the observer panics or is not deterministic, or if the system has more states or
     /// does not fit into memory.
     pub fn try_explore(&self, max_states: Option<u64>) -> Result<Report, Error> {
         let specification = self.specification()?;
         let mut comparison = Comparison::new(self, &specification)?;
-        comparison.explore(max_states.unwrap_or(u64::MAX))?;
+        let explored = StateGraph::of(&self.system, |graph| comparison.explore(graph, max_states.unwrap_or(u64::MAX)));
+        explored.map_err(|refused| Error::new(refused.to_string()))??;
         Ok(comparison.report())
     }
 
@@ -104,37 +105,26 @@ impl<'c> Comparison<'c> {
     }
 
     /// Breadth first, so that the run that leads to a refused step is a shortest one.
-    fn explore(&mut self, max_states: u64) -> Result<(), Error> {
-        let system = &self.conformance.system;
-        let mut visited = Visited::new();
-        for state in system.init_states() {
-            let kept = self.begin(&state)?;
-            visited.add(state, kept, None);
-        }
-        let mut place = 0;
-        while place < visited.states.len() && self.refusal.is_none() {
-            let (state, kept) = visited.states[place].clone();
-            let mut steps = Vec::new();
-            system.actions(&state, &mut steps);
-            for step in steps {
-                let next = system.next_state(&state, step.clone()).filter(|next| system.within_boundary(next));
-                let Some(next) = next else { continue };
-                let next_kept = match visited.places.get(&next) {
-                    Some(known) => visited.states[*known].1,
-                    None if self.states >= max_states => return Err(Error::limit(max_states)),
-                    None => {
-                        let kept = self.arrive(&next)?;
-                        visited.add(next.clone(), kept, Some((place, step.clone())));
-                        kept
+    fn explore(&mut self, graph: &mut StateGraph<'_>, max_states: u64) -> Result<(), Error> {
+        let mut mapped = vec![self.begin(&graph.state(0))?];
+        let mut from = 0;
+        while from < mapped.len() && self.refusal.is_none() {
+            let state = graph.state(from);
+            for edge in graph.expand(from) {
+                if edge.to == mapped.len() {
+                    if self.states >= max_states {
+                        return Err(Error::limit(max_states));
                     }
-                };
-                if let Some(refused) = self.judge_step(&state, &step, kept, next_kept)? {
-                    let mut run = visited.run_to(place);
+                    mapped.push(self.arrive(&graph.state(edge.to))?);
+                }
+                let step = graph.step(&edge);
+                if let Some(refused) = self.judge_step(&state, &step, mapped[from], mapped[edge.to])? {
+                    let mut run = graph.run_to(from);
                     run.push(step);
                     return self.refuse(refused, &run, None);
                 }
             }
-            place += 1;
+            from += 1;
         }
         Ok(())
     }
@@ -192,7 +182,7 @@ impl<'c> Comparison<'c> {
                 place: 0,
                 step: "The initial state does not satisfy Init.".to_string(),
                 run: format!("{state:?}"),
-                changes: listed(self.judge.state(kept)),
+                changes: listed(&self.judge.state(kept)),
                 closest: Vec::new(),
                 seed: None,
             });
@@ -210,7 +200,7 @@ impl<'c> Comparison<'c> {
         if !self.budget.allows(0) {
             return Err(Error::memory_limit());
         }
-        self.judge.keep((self.conformance.map)(state))
+        self.judge.keep(&(self.conformance.map)(state))
     }
 
     /// Checks a step of the system. If it is refused, returns the step of the spec that is not allowed.
@@ -227,14 +217,21 @@ impl<'c> Comparison<'c> {
             self.unchanged += u64::from(!changed);
             return Ok(None);
         }
-        let (conformance, before, after) = (self.conformance, self.judge.state(from), self.judge.state(to));
-        let transition = Transition { conformance, state, step, before, after, is_replayed: false.into() };
+        let conformance = self.conformance;
+        let transition = Transition {
+            conformance,
+            state,
+            step,
+            before: (&|| self.judge.state(from), OnceCell::new()),
+            after: (&|| self.judge.state(to), OnceCell::new()),
+            is_replayed: Cell::new(false),
+        };
         let between = (conformance.between)(&transition);
-        let is_replayed = transition.is_replayed.into_inner();
+        let is_replayed = transition.is_replayed.get();
         if between.len() > BETWEEN_MAX {
             return Err(Error::new(format!("a step must not span more than {BETWEEN_MAX} states of the spec")));
         }
-        let mut way = between.into_iter().map(|state| self.judge.keep(state)).collect::<Result<Vec<_>, _>>()?;
+        let mut way = between.iter().map(|state| self.judge.keep(state)).collect::<Result<Vec<_>, _>>()?;
         way.push(to);
         let mut last = from;
         let mut changed = false;
@@ -263,7 +260,7 @@ impl<'c> Comparison<'c> {
             place: run.len() - 1,
             step: format!("step {}: {}", last.number, last.text),
             run: trace.to_string(),
-            changes: changes(self.judge.state(from), self.judge.state(to)),
+            changes: changes(&self.judge.state(from), &self.judge.state(to)),
             closest: self.judge.why_not(from, to)?,
             seed,
         });

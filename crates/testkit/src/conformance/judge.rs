@@ -4,13 +4,10 @@ use super::Error;
 use super::specification::Specification;
 use ahash::{HashMap, HashSet};
 use std::cmp::Reverse;
-use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
-use std::hash::{Hash, Hasher};
-use std::sync::Arc;
 use std::time::{Duration, Instant};
-use synod_tla::evaluate::Evaluator;
+use synod_tla::evaluate::{Evaluator, Store};
 use tla_eval::{Blocked, State, Value};
 
 /// The index of a cached mapped state.
@@ -24,43 +21,11 @@ const COVERAGE_STEPS: u64 = 64;
 /// Which variables a step changes, in their order.
 type Changed = Vec<bool>;
 
-fn changed(from: &State, to: &State) -> Changed {
-    from.values().zip(to.values()).map(|(before, after)| before != after).collect()
-}
-
-/// A state as a key. The evaluator's values can only be ordered, and states have long common prefixes.
-#[derive(PartialEq, Eq)]
-struct Key(Arc<State>);
-
-impl Hash for Key {
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        hasher.write_u64(self.0.values().fold(0, digest));
-    }
-}
-
-/// Adds `value` to a hash. The names of fields are left out, because they rarely tell two states apart.
-fn digest(hash: u64, value: &Value) -> u64 {
-    let mix = |hash: u64, word: u64| (hash.rotate_left(23) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-    let hash = match value {
-        Value::Bool(value) => mix(hash, u64::from(*value)),
-        Value::Int(value) => mix(hash, value.cast_unsigned()),
-        Value::Str(text) => text.bytes().map(u64::from).fold(hash, mix),
-        Value::Seq(items) => items.iter().fold(hash, digest),
-        Value::Set(items) => items.iter().fold(hash, digest),
-        Value::Record(fields) => fields.values().fold(hash, digest),
-        Value::Func(entries) => entries.iter().fold(hash, |hash, (key, value)| digest(digest(hash, key), value)),
-        Value::Infinite(_) => hash,
-    };
-    mix(hash, u64::MAX)
-}
-
 /// Checks states and steps against the specification.
 pub(super) struct Judge<'t> {
     specification: &'t Specification,
     evaluator: Evaluator<'t>,
-    variables: BTreeSet<String>,
-    states: Vec<Arc<State>>,
-    places: HashMap<Key, Kept>,
+    states: Store,
     allowed: HashSet<(Kept, Kept)>,
     /// By the variables that change in them: how many distinct steps each action was found to allow.
     taken: HashMap<Changed, Vec<u64>>,
@@ -81,10 +46,8 @@ impl<'t> Judge<'t> {
             Evaluator::new(&specification.modules, constants, &specification.formulas()).map_err(Error::of)?;
         Ok(Judge {
             specification,
+            states: evaluator.store(),
             evaluator,
-            variables: specification.modules.variables().map(str::to_string).collect(),
-            states: Vec::new(),
-            places: HashMap::default(),
             allowed: HashSet::default(),
             taken: HashMap::default(),
             evaluating: Duration::ZERO,
@@ -99,24 +62,18 @@ impl<'t> Judge<'t> {
     }
 
     /// Keeps a state, which must have the variables of the specification.
-    pub(super) fn keep(&mut self, state: State) -> Result<Kept, Error> {
-        let entry = match self.places.entry(Key(Arc::new(state))) {
-            Entry::Occupied(known) => return Ok(*known.get()),
-            Entry::Vacant(entry) => entry,
-        };
-        let Key(state) = entry.key();
-        if !state.keys().eq(&self.variables) {
-            let found: Vec<_> = state.keys().collect();
-            let (name, variables) = (&self.specification.name, &self.variables);
-            return Err(Error::new(format!("{name} has the variables {variables:?}; a state is mapped to {found:?}")));
-        }
-        self.states.push(state.clone());
-        Ok(*entry.insert(Kept(self.states.len() - 1)))
+    pub(super) fn keep(&mut self, state: &State) -> Result<Kept, Error> {
+        self.states.add(state).map(Kept).ok_or_else(|| {
+            let name = &self.specification.name;
+            let variables = BTreeSet::from_iter(self.specification.modules.variables());
+            let found = Vec::from_iter(state.keys());
+            Error::new(format!("{name} has the variables {variables:?}; a state is mapped to {found:?}"))
+        })
     }
 
     /// Whether `Init` allows a state.
     pub(super) fn allows_first(&self, state: Kept) -> Result<bool, Error> {
-        let (init, state) = (self.specification.actions.len(), self.evaluator.states(self.state(state), None));
+        let (init, state) = (self.specification.actions.len(), self.states.states(state.0, None));
         self.evaluator.holds(init, &state).map_err(|error| self.unevaluable("Init", error))
     }
 
@@ -129,17 +86,16 @@ impl<'t> Judge<'t> {
         }
         let start = Instant::now();
         let mut allowed = false;
-        let changed = changed(self.state(from), self.state(to));
+        let changed = Changed::from_iter(self.states.differences(from.0, to.0));
         let mut taken = self.taken.remove(&changed).unwrap_or_else(|| vec![0; self.specification.actions.len()]);
         let seeks_coverage = taken.iter().sum::<u64>() < self.coverage_steps;
         let is_exact = self.step_count() < self.coverage_steps;
         let mut actions: Vec<_> = (0..taken.len()).collect();
         actions.sort_by_key(|action| Reverse(taken[*action]));
-        let (before, after) = (&*self.states[from.0], &*self.states[to.0]);
-        let step = self.evaluator.states(before, Some(after));
+        let step = self.states.states(from.0, Some(to.0));
         for action in actions {
             let unevaluable = |error| {
-                let changes = super::report::changes(before, after).join("\n");
+                let changes = super::report::changes(&self.state(from), &self.state(to)).join("\n");
                 self.unevaluable(&self.specification.actions[action].name, format_args!("{error}\n{changes}"))
             };
             let is_of_interest = !allowed || seeks_coverage && (is_exact || !self.is_taken[action]);
@@ -163,7 +119,7 @@ impl<'t> Judge<'t> {
 
     /// The actions that came closest to allowing a step that none allows, the closest first.
     pub(super) fn why_not(&self, from: Kept, to: Kept) -> Result<Vec<Blocked>, Error> {
-        let (step, mut reasons) = (self.evaluator.states(self.state(from), Some(self.state(to))), Vec::new());
+        let (step, mut reasons) = (self.states.states(from.0, Some(to.0)), Vec::new());
         for (index, action) in self.specification.actions.iter().enumerate() {
             reasons
                 .extend(self.evaluator.explain(index, &step).map_err(|error| self.unevaluable(&action.name, error))?);
@@ -172,13 +128,13 @@ impl<'t> Judge<'t> {
         Ok(reasons)
     }
 
-    pub(super) fn state(&self, kept: Kept) -> &State {
-        &self.states[kept.0]
+    pub(super) fn state(&self, kept: Kept) -> State {
+        self.states.get(kept.0)
     }
 
     /// How many distinct states have been kept.
     pub(super) fn state_count(&self) -> u64 {
-        self.states.len() as u64
+        self.states.state_count() as u64
     }
 
     /// How many distinct steps have been allowed.
@@ -220,7 +176,7 @@ Next == X \/ Y \/ LateY
         let mut judge = Judge::new(&specification, BTreeMap::new()).unwrap();
         let run = (0..first).map(|x| (x, 0)).chain((0..=6).map(|y| (first, y)));
         let state = |(x, y)| State::from([("x".to_string(), Value::Int(x)), ("y".to_string(), Value::Int(y))]);
-        let states = Vec::from_iter(run.map(|values| judge.keep(state(values)).unwrap()));
+        let states = Vec::from_iter(run.map(|values| judge.keep(&state(values)).unwrap()));
         assert!(states.windows(2).all(|pair| judge.allows(pair[0], pair[1]).unwrap()));
         judge.taken().into_iter().map(|(_, steps)| steps).collect()
     }

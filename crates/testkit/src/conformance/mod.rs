@@ -57,7 +57,6 @@ mod suite;
 mod tests;
 mod trace;
 pub mod value;
-mod visited;
 
 pub use error::Error;
 pub use follow::NotAStep;
@@ -74,9 +73,9 @@ use manifest::OrderedRun;
 use source::Source;
 use specification::Specification;
 use stateright::Model;
+use std::cell::{Cell, OnceCell};
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::sync::atomic::{AtomicBool, Ordering};
 use synod::event::{Data, Module};
 use synod::system::{AnyState, AnyStep, AnySystem, Death, System, View};
 
@@ -271,21 +270,26 @@ pub struct Transition<'a> {
     conformance: &'a Conformance,
     state: &'a AnyState,
     step: &'a AnyStep,
-    before: &'a SpecState,
-    after: &'a SpecState,
+    before: OnDemand<'a>,
+    after: OnDemand<'a>,
     /// Set once the step has been taken again, whose result depends on more than `before` and `after`.
-    is_replayed: AtomicBool,
+    is_replayed: Cell<bool>,
 }
+
+/// A mapped state that is copied out of the check's store only if it is read.
+type OnDemand<'a> = (&'a dyn Fn() -> SpecState, OnceCell<SpecState>);
 
 impl Transition<'_> {
     /// Returns the specification state before the step.
     pub fn before(&self) -> &SpecState {
-        self.before
+        let (copy, state) = &self.before;
+        state.get_or_init(copy)
     }
 
     /// Returns the specification state after the step.
     pub fn after(&self) -> &SpecState {
-        self.after
+        let (copy, state) = &self.after;
+        state.get_or_init(copy)
     }
 
     /// If a process crashes in this step after persisting its state, returns the specification state without the crash.
@@ -295,7 +299,7 @@ impl Transition<'_> {
 
     /// Returns the specification state after `other`, a system of the same type, takes this step without crashing.
     pub fn survived_in(&self, other: &AnySystem) -> SpecState {
-        self.is_replayed.store(true, Ordering::Relaxed);
+        self.is_replayed.set(true);
         let next = other.next_state(self.state, self.step.survived()).expect("every step leads somewhere");
         (self.conformance.map)(&next)
     }

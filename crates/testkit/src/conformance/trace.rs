@@ -65,11 +65,11 @@ impl Trace {
         };
         let mut judge = Judge::new(&specification, self.constants.clone())?;
         judge.in_haste();
-        let mut last = judge.keep(self.first.clone())?;
+        let mut last = judge.keep(&self.first)?;
         assert!(judge.allows_first(last)?, "Init of {} does not allow {:?}", self.spec, listed(&self.first));
         let (mut transitions, mut unchanged, mut refusal) = (0, 0, None);
         for (index, (place, description, state)) in self.steps.iter().enumerate() {
-            let next = judge.keep(state.clone())?;
+            let next = judge.keep(state)?;
             transitions += 1;
             unchanged += u64::from(next == last);
             if next != last && !judge.allows(last, next)? {
@@ -80,7 +80,7 @@ impl Trace {
                     place: *place,
                     step: description.clone(),
                     run: run.collect(),
-                    changes: changes(judge.state(last), judge.state(next)),
+                    changes: changes(&judge.state(last), &judge.state(next)),
                     closest: judge.why_not(last, next)?,
                     seed: None,
                 });

@@ -10,9 +10,12 @@ mod operators;
 mod order;
 mod program;
 mod sets;
+mod store;
 #[cfg(test)]
 mod tests;
 mod value;
+
+pub use store::Store;
 
 use crate::error::{Error, Result};
 use crate::modules::{Meaning, Modules};
@@ -44,8 +47,7 @@ pub struct Evaluator<'m> {
 }
 
 /// A state or a step, prepared for the evaluation of several formulas.
-pub struct States<'s> {
-    source: (&'s State, Option<&'s State>),
+pub struct States {
     current: Vec<Option<Value>>,
     next: Option<Vec<Option<Value>>>,
 }
@@ -81,7 +83,7 @@ impl<'m> Evaluator<'m> {
     }
 
     /// Prepares a state, or with `next` a step.
-    pub fn states<'s>(&self, current: &'s State, next: Option<&'s State>) -> States<'s> {
+    pub fn states(&self, current: &State, next: Option<&State>) -> States {
         let values = Vec::from_iter(self.program.variables.iter().map(|name| current.get(*name).map(Value::from)));
         let after = |next: &State| {
             let value = |(name, old): (&&str, &Option<Value>)| match next.get(*name) {
@@ -90,7 +92,12 @@ impl<'m> Evaluator<'m> {
             };
             self.program.variables.iter().zip(&values).map(value).collect()
         };
-        States { source: (current, next), next: next.map(after), current: values }
+        States { next: next.map(after), current: values }
+    }
+
+    /// Returns an empty store for states of the specification.
+    pub fn store(&self) -> Store {
+        Store::new(self.program.variables.iter().map(ToString::to_string).collect())
     }
 
     /// Returns the value of a formula.
@@ -98,7 +105,7 @@ impl<'m> Evaluator<'m> {
     /// # Errors
     ///
     /// Fails if the value is undefined, or needs something that is not supported.
-    pub fn value(&self, formula: usize, states: &States<'_>) -> Result<tla_eval::Value> {
+    pub fn value(&self, formula: usize, states: &States) -> Result<tla_eval::Value> {
         self.run(states, &|context| Ok((&context.value(&context.evaluator.program.formulas[formula], &None)?).into()))
     }
 
@@ -107,7 +114,7 @@ impl<'m> Evaluator<'m> {
     /// # Errors
     ///
     /// Fails if it has no [value](Evaluator::value), or one that is not a Boolean.
-    pub fn holds(&self, formula: usize, states: &States<'_>) -> Result<bool> {
+    pub fn holds(&self, formula: usize, states: &States) -> Result<bool> {
         Value::from(&self.value(formula, states)?).bool()
     }
 
@@ -116,7 +123,7 @@ impl<'m> Evaluator<'m> {
     /// # Errors
     ///
     /// Fails if the parameters of an action cannot be enumerated.
-    pub fn explain(&self, formula: usize, states: &States<'_>) -> Result<Vec<Blocked>> {
+    pub fn explain(&self, formula: usize, states: &States) -> Result<Vec<Blocked>> {
         self.run(states, &|context| {
             let mut found = Vec::new();
             context.explain(&context.evaluator.program.formulas[formula], &None, "", &mut found).map(|()| found)
@@ -124,8 +131,8 @@ impl<'m> Evaluator<'m> {
     }
 
     /// Runs `task`. If it recurses too deeply for this thread, it starts again on one with a large stack.
-    fn run<T: Send>(&self, states: &States<'_>, task: &(dyn Fn(Context<'_, '_>) -> Result<T> + Sync)) -> Result<T> {
-        let attempt = |evaluator: &Evaluator<'_>, states: &States<'_>| {
+    fn run<T: Send>(&self, states: &States, task: &(dyn Fn(Context<'_, '_>) -> Result<T> + Sync)) -> Result<T> {
+        let attempt = |evaluator: &Evaluator<'_>, states: &States| {
             evaluator.stack.reset();
             task(Context::new(evaluator, &states.current, states.next.as_deref()))
         };
@@ -134,10 +141,15 @@ impl<'m> Evaluator<'m> {
             return result;
         }
         let program = &self.program;
-        let (current, next) = states.source;
+        // The evaluator's values cannot leave their thread.
+        let public = |values: &Vec<Option<Value>>| {
+            let variables = program.variables.iter().zip(values);
+            State::from_iter(variables.filter_map(|(name, value)| Some((name.to_string(), value.as_ref()?.into()))))
+        };
+        let (current, next) = (public(&states.current), states.next.as_ref().map(public));
         on_large_stack(|| {
             let evaluator = Evaluator::of(program.clone());
-            attempt(&evaluator, &evaluator.states(current, next))
+            attempt(&evaluator, &evaluator.states(&current, next.as_ref()))
         })
     }
 }

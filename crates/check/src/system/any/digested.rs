@@ -11,13 +11,13 @@ use std::sync::Arc;
 
 /// A [`Value`] with its hash.
 #[derive(Clone)]
-pub(super) struct Digested {
+pub(crate) struct Digested {
     pub value: Value,
     digest: u64,
 }
 
 /// A state, of which the parts are [`Digested`].
-pub(super) type Kept = Global<Digested, Digested, Digested>;
+pub(crate) type Kept = Global<Digested, Digested, Digested>;
 
 impl Kept {
     /// Returns the same state in plain values.

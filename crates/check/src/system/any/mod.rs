@@ -37,6 +37,7 @@ pub type AnyData = value::Value;
 
 pub(crate) use behaviour::{Behaviour, Chosen, Item, Reduced, Seen, Untyped};
 pub(crate) use cells::in_words;
+pub(crate) use digested::Digested;
 pub(crate) use erase::{normal_form, rename, rename_value};
 pub(crate) use value::{Content, Value, known};
 #[cfg(feature = "runtime")]

@@ -187,7 +187,7 @@ impl AnySystem {
         AnyCells { system: &*self.system, lately: &self.lately }
     }
 
-    pub(super) fn state(&self, kept: Kept) -> AnyState {
+    pub(crate) fn state(&self, kept: Kept) -> AnyState {
         AnyState { system: self.system.clone(), kept }
     }
 
@@ -286,7 +286,7 @@ impl Debug for AnyState {
 
 /// A step of an [`AnySystem`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct AnyStep(pub(super) Step<Digested, Digested>);
+pub struct AnyStep(pub(crate) Step<Digested, Digested>);
 
 impl AnyStep {
     /// Erases the type of a step.
