@@ -44,7 +44,7 @@ const MAX_STATES: u64 = 1_000_000;
 #[derive(Serialize)]
 struct Row {
     name: &'static str,
-    /// "conforms", "violated" or "incomplete".
+    /// "conforms", "violated", "action never taken" or "incomplete".
     verdict: &'static str,
     checks: Vec<Check>,
     /// The actions that no exhaustively checked system takes.
@@ -129,7 +129,9 @@ fn check(args: &Args, algorithm: &Algorithm) -> Result<Option<(Row, Exit)>, Stri
     }
     let Some(worst) = checks.iter().map(|check| check.exit).max() else { return Ok(None) };
     let (verdict, exit) = match worst {
-        _ if worst == Exit::NotSo || !untaken.is_empty() => ("violated", Exit::NotSo),
+        Exit::NotSo => ("violated", Exit::NotSo),
+        // No step was rejected, but a mapping that hides everything would have the same result.
+        _ if !untaken.is_empty() => ("action never taken", Exit::NotSo),
         Exit::Fine if !instances.is_empty() => ("conforms", Exit::Fine),
         _ => ("incomplete", Exit::Incomplete),
     };

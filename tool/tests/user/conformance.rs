@@ -38,6 +38,7 @@ fn the_command_passes_only_a_complete_check_that_takes_every_action() {
     assert_eq!(conform(|| Suite::new().exhaustive(senders(1).excluding("Forget").taking(5)), &[]).0, Exit::NotSo);
     let (exit, text) = conform(|| Suite::new().exhaustive(senders(1)), &[]);
     assert_eq!((exit, text.contains("never taken: Forget;")), (Exit::NotSo, true), "{text}");
+    assert!(text.contains(": action never taken\n") && !text.contains("violated"), "{text}");
 }
 
 #[test]

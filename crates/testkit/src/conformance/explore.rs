@@ -2,7 +2,7 @@
 
 use super::error::{Error, or_panic};
 use super::judge::{Judge, Kept};
-use super::report::{Refusal, Report, changes, listed};
+use super::report::{Refusal, Report, changes, explained, listed};
 use super::specification::Specification;
 use super::{Conformance, Transition, crashes_after_saving};
 use ahash::HashMap;
@@ -184,6 +184,7 @@ impl<'c> Comparison<'c> {
                 run: format!("{state:?}"),
                 changes: listed(&self.judge.state(kept)),
                 closest: Vec::new(),
+                mismatches: Vec::new(),
                 seed: None,
             });
         }
@@ -255,13 +256,15 @@ impl<'c> Comparison<'c> {
         let system = &self.conformance.system;
         let trace = system.trace(run);
         let last = trace.steps.last().expect("a step is refused, so there is one");
+        let (closest, mismatches) = explained(self.judge.why_not(from, to)?);
         self.refusal = Some(Refusal {
             kind: last.kind,
             place: run.len() - 1,
             step: format!("step {}: {}", last.number, last.text),
             run: trace.to_string(),
             changes: changes(&self.judge.state(from), &self.judge.state(to)),
-            closest: self.judge.why_not(from, to)?,
+            closest,
+            mismatches,
             seed,
         });
         Ok(())

@@ -7,8 +7,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::time::{Duration, Instant};
-use synod_tla::evaluate::{Evaluator, Store};
-use tla_eval::{Blocked, State, Value};
+use synod_tla::evaluate::{Attempt, Evaluator, Store};
+use tla_eval::{State, Value};
 
 /// The index of a cached mapped state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -118,13 +118,13 @@ impl<'t> Judge<'t> {
     }
 
     /// The actions that came closest to allowing a step that none allows, the closest first.
-    pub(super) fn why_not(&self, from: Kept, to: Kept) -> Result<Vec<Blocked>, Error> {
+    pub(super) fn why_not(&self, from: Kept, to: Kept) -> Result<Vec<Attempt>, Error> {
         let (step, mut reasons) = (self.states.states(from.0, Some(to.0)), Vec::new());
         for (index, action) in self.specification.actions.iter().enumerate() {
             reasons
                 .extend(self.evaluator.explain(index, &step).map_err(|error| self.unevaluable(&action.name, error))?);
         }
-        reasons.sort_by_key(|blocked| Reverse((blocked.satisfied * 1000 / blocked.total, blocked.satisfied)));
+        reasons.sort_by_key(Attempt::distance);
         Ok(reasons)
     }
 

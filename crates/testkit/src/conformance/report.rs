@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
-use tla_eval::{Blocked, State, Value};
+use synod_tla::evaluate::{Attempt, Difference, Mismatch, difference};
+use tla_eval::{Blocked, State};
 
 /// How many of the actions that come close to a refused step are shown.
 const SHOWN_MAX: usize = 3;
@@ -51,6 +52,9 @@ pub struct Refusal {
     pub changes: Vec<String>,
     /// The actions that came closest to allowing it, the closest first.
     pub closest: Vec<Blocked>,
+    /// For each of those actions, the parts of variables whose next values differ from the ones that it gives them.
+    /// There are none if a guard of the action is false.
+    pub mismatches: Vec<Vec<String>>,
     /// The seed that reproduces this walk as the first walk.
     pub seed: Option<u64>,
 }
@@ -146,11 +150,14 @@ impl fmt::Display for Refusal {
         for change in &self.changes {
             writeln!(f, "  {change}")?;
         }
-        for blocked in self.closest.iter().take(SHOWN_MAX) {
+        for (blocked, mismatches) in self.closest.iter().zip(&self.mismatches).take(SHOWN_MAX) {
             writeln!(f, "not {}, of which {} of {} conjuncts hold:", blocked.action, blocked.satisfied, blocked.total)?;
             match &blocked.error {
                 Some(error) => writeln!(f, "  {} cannot be evaluated: {error}", blocked.conjunct)?,
                 None => writeln!(f, "  {} is false", blocked.conjunct)?,
+            }
+            for mismatch in mismatches {
+                writeln!(f, "    {mismatch}")?;
             }
         }
         write!(f, "the run:\n{}", self.run)
@@ -162,41 +169,43 @@ pub(super) fn changes(from: &State, to: &State) -> Vec<String> {
     let mut lines = Vec::new();
     for (name, before) in from {
         match to.get(name) {
-            Some(after) if after != before => difference(name, before, after, &mut lines),
+            Some(after) if after != before => difference(name, before, after, &mut |place, difference| {
+                lines.push(match difference {
+                    Difference::Added(member) => format!("{place} gains {member}"),
+                    Difference::Removed(member) => format!("{place} loses {member}"),
+                    Difference::Replaced(before, after) => format!("{place}: {before} becomes {after}"),
+                });
+            }),
             _ => {}
         }
     }
     lines
 }
 
+/// Returns the fields `closest` and `mismatches` of a [`Refusal`].
+pub(super) fn explained(attempts: Vec<Attempt>) -> (Vec<Blocked>, Vec<Vec<String>>) {
+    let lines = |mismatches: Vec<Mismatch>| mismatches.iter().flat_map(mismatch_lines).collect();
+    attempts.into_iter().map(|attempt| (attempt.blocked, lines(attempt.mismatches))).unzip()
+}
+
+fn mismatch_lines(Mismatch { variable, found, expected }: &Mismatch) -> Vec<String> {
+    let Some(expected) = expected else {
+        return vec![format!("{variable}' is {found}, which the action cannot choose")];
+    };
+    let mut lines = Vec::new();
+    difference(&format!("{variable}'"), expected, found, &mut |place, difference| {
+        lines.push(match difference {
+            Difference::Added(member) => format!("{place} must not contain {member}"),
+            Difference::Removed(member) => format!("{place} must contain {member}"),
+            Difference::Replaced(expected, found) => format!("{place} is {found}, but must be {expected}"),
+        });
+    });
+    lines
+}
+
 /// The variables of one state, a line for each.
 pub(super) fn listed(state: &State) -> Vec<String> {
     state.iter().map(|(name, value)| format!("{name} = {value}")).collect()
-}
-
-/// Descends into functions and records with the same domain to where they differ. For sets, lists the added and removed
-/// members.
-fn difference(place: &str, before: &Value, after: &Value, lines: &mut Vec<String>) {
-    if let (Value::Set(old), Value::Set(new)) = (before, after) {
-        lines.extend(new.difference(old).map(|member| format!("{place} gains {member}")));
-        lines.extend(old.difference(new).map(|member| format!("{place} loses {member}")));
-        return;
-    }
-    match (before.domain(), after.domain()) {
-        (Some(old), Some(new)) if old == new => {
-            for key in old {
-                let (Some(old), Some(new)) = (before.apply(&key), after.apply(&key)) else { continue };
-                let place = match (before, &key) {
-                    (Value::Record(_), Value::Str(field)) => format!("{place}.{field}"),
-                    _ => format!("{place}[{key}]"),
-                };
-                if old != new {
-                    difference(&place, &old, &new, lines);
-                }
-            }
-        }
-        _ => lines.push(format!("{place}: {before} becomes {after}")),
-    }
 }
 
 #[cfg(test)]

@@ -190,6 +190,41 @@ fn trace(text: String, values: &[i64]) -> Trace {
 }
 
 #[test]
+fn a_refusal_names_the_variables_that_differ_from_the_closest_action() {
+    const MODULE: &str = r"---- MODULE M ----
+EXTENDS Naturals
+VARIABLES terms, sent, clock
+Init == terms = <<0, 0>> /\ sent = {} /\ clock = 0
+Set(s, t) == LET all == sent \cup {t} IN terms' = [terms EXCEPT ![s] = t] /\ sent' = all
+Rest == <<clock>>
+Raise(s) == terms[s] = 0 /\ Set(s, 1) /\ UNCHANGED Rest
+Tick == clock' \in {clock + 1} /\ UNCHANGED <<terms, sent>>
+Never == clock > 0 /\ UNCHANGED <<terms, sent, clock>>
+Next == (\E s \in 1 .. 2 : Raise(s)) \/ Tick \/ Never
+====";
+    let state = |terms: [u8; 2], sent: &[u8], clock: u8| {
+        let sent = set(sent.iter().copied().map(number));
+        variables([("terms", tuple(terms.map(number))), ("sent", sent), ("clock", number(clock))])
+    };
+    let cases: [(_, _, &[&str]); 4] = [
+        (state([0, 2], &[1], 0), "Raise(s = 2)", &["terms'[2] is 2, but must be 1"]),
+        (state([0, 1], &[2], 0), "Raise(s = 2)", &["sent' must not contain 2", "sent' must contain 1"]),
+        (state([1, 0], &[1], 5), "Raise(s = 1)", &["clock' is 5, but must be 0"]),
+        (state([0, 0], &[], 5), "Tick", &["clock' is 5, which the action cannot choose"]),
+    ];
+    for (next, action, lines) in cases {
+        let mut trace = Trace::new("M", state([0, 0], &[], 0)).modules(&[("M", MODULE)]);
+        trace.step(0, "a step".to_string(), next);
+        let refusal = trace.check().refusal.expect("no action allows it");
+        assert_eq!(refusal.closest[0].action, action, "{refusal}");
+        assert_eq!(refusal.mismatches[0], lines, "{refusal}");
+        assert!(refusal.to_string().contains(&format!(" is false\n    {}\n", lines[0])), "{refusal}");
+        let never = refusal.closest.iter().position(|blocked| blocked.action == "Never").expect("it is an action");
+        assert_eq!(refusal.mismatches[never], [""; 0]);
+    }
+}
+
+#[test]
 fn a_specification_with_long_chains_is_checked_and_explained() {
     let long = |item: fn(usize) -> String, separator| Vec::from_iter((0..10_000).map(item)).join(separator);
     let text = format!(

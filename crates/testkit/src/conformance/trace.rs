@@ -2,7 +2,7 @@
 
 use super::error::{Error, or_panic};
 use super::judge::Judge;
-use super::report::{Refusal, Report, changes, listed};
+use super::report::{Refusal, Report, changes, explained, listed};
 use super::source::Source;
 use super::specification::Specification;
 use std::collections::BTreeMap;
@@ -75,13 +75,15 @@ impl Trace {
             if next != last && !judge.allows(last, next)? {
                 let run =
                     self.steps[..=index].iter().zip(1..).map(|((_, step, _), number)| format!("{number}. {step}\n"));
+                let (closest, mismatches) = explained(judge.why_not(last, next)?);
                 refusal = Some(Refusal {
                     kind: "event",
                     place: *place,
                     step: description.clone(),
                     run: run.collect(),
                     changes: changes(&judge.state(last), &judge.state(next)),
-                    closest: judge.why_not(last, next)?,
+                    closest,
+                    mismatches,
                     seed: None,
                 });
                 break;

@@ -75,19 +75,25 @@ impl<'p> Context<'p, '_> {
     }
 
     /// Returns the expression for which a name stands.
-    fn definition(&self, node: &'p Node<'p>, env: &Env<'p>) -> Result<Option<(&'p Node<'p>, Env<'p>)>> {
+    pub fn definition(&self, node: &'p Node<'p>, env: &Env<'p>) -> Result<Option<(&'p Node<'p>, Env<'p>)>> {
         let expanded = if let Kind::Call(..) = node.kind { self.expand(node, env)? } else { None };
         Ok(if let Some(Unfolded::Node(body, env, _)) = expanded { Some((body, env)) } else { None })
     }
 
-    /// Returns the variable, if `node` is a primed variable that has no value yet.
-    fn unassigned(&self, node: &'p Node<'p>, env: &Env<'p>, is_primed: bool) -> Result<Option<usize>> {
+    /// Returns the variable, if `node` is a primed variable.
+    pub fn variable(&self, node: &'p Node<'p>, env: &Env<'p>, is_primed: bool) -> Result<Option<usize>> {
         match (&node.kind, self.definition(node, env)?) {
-            (_, Some((body, env))) => self.unassigned(body, &env, is_primed),
-            (Kind::Prime(inner), _) if !is_primed => self.unassigned(inner, env, true),
-            (Kind::Variable(index), _) if is_primed => Ok(self.primed()?.current[*index].is_none().then_some(*index)),
+            (_, Some((body, env))) => self.variable(body, &env, is_primed),
+            (Kind::Prime(inner), _) if !is_primed => self.variable(inner, env, true),
+            (Kind::Variable(index), _) if is_primed => Ok(Some(*index)),
             _ => Ok(None),
         }
+    }
+
+    /// Returns the variable, if `node` is a primed variable that has no value yet.
+    fn unassigned(&self, node: &'p Node<'p>, env: &Env<'p>, is_primed: bool) -> Result<Option<usize>> {
+        let Some(index) = self.variable(node, env, is_primed)? else { return Ok(None) };
+        Ok(self.primed()?.current[index].is_none().then_some(index))
     }
 
     fn assign(&self, variable: usize, value: Value, rest: &[Goal<'p>]) -> Result<bool> {

@@ -2,9 +2,11 @@
 
 mod compile;
 mod context;
+mod difference;
 mod enabled;
 mod explain;
 mod expressions;
+mod mismatch;
 mod node;
 mod operators;
 mod order;
@@ -15,6 +17,9 @@ mod store;
 mod tests;
 mod value;
 
+pub use difference::{Difference, difference};
+pub use explain::Attempt;
+pub use mismatch::Mismatch;
 pub use store::Store;
 
 use crate::error::{Error, Result};
@@ -25,7 +30,7 @@ use order::Order;
 use program::Program;
 use std::cell::{Cell, OnceCell};
 use std::sync::Arc;
-use tla_eval::{Blocked, State};
+use tla_eval::State;
 use tla_syntax::Expr;
 use value::Value;
 
@@ -123,7 +128,7 @@ impl<'m> Evaluator<'m> {
     /// # Errors
     ///
     /// Fails if the parameters of an action cannot be enumerated.
-    pub fn explain(&self, formula: usize, states: &States) -> Result<Vec<Blocked>> {
+    pub fn explain(&self, formula: usize, states: &States) -> Result<Vec<Attempt>> {
         self.run(states, &|context| {
             let mut found = Vec::new();
             context.explain(&context.evaluator.program.formulas[formula], &None, "", &mut found).map(|()| found)
