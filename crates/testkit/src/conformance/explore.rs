@@ -18,6 +18,9 @@ use synod_platform::budget::Budget;
 const BETWEEN_MAX: usize = 3;
 /// The least memory of a state, in bytes.
 const STATE_BYTES: u64 = 128;
+/// The [size](Judge::size) of the mapped states above which a check of one run forgets them. Until then, they spare it
+/// the conversion of the values that stay.
+const REMEMBERED_MAX: usize = 1 << 18;
 
 impl Conformance {
     /// Checks every step of the system against the specification, breadth first, up to the first rejected step.
@@ -35,8 +38,8 @@ impl Conformance {
     /// # Errors
     ///
     /// Fails if the specification cannot be read or evaluated, if the mapping's variables or the constants are not the
-    /// specification's, if a handler or the observer panics or is not deterministic, or if the system has more states or
-    /// does not fit into memory.
+    /// specification's, if a handler or the observer panics or is not deterministic, or if the system has more states
+    /// or does not fit into memory.
     pub fn try_explore(&self, max_states: Option<u64>) -> Result<Report, Error> {
         let specification = self.specification()?;
         let mut comparison = Comparison::new(self, &specification)?;
@@ -250,6 +253,15 @@ impl<'c> Comparison<'c> {
         }
         self.unchanged += u64::from(!changed);
         Ok(None)
+    }
+
+    /// Forgets the other mapped states if they have become many. Returns the new index of the one that is kept.
+    pub(super) fn forget_all_but(&mut self, kept: Kept) -> Result<Kept, Error> {
+        if self.judge.size() <= REMEMBERED_MAX {
+            return Ok(kept);
+        }
+        self.allowed.clear();
+        self.judge.forget_all_but(kept)
     }
 
     pub(super) fn refuse(&mut self, (from, to): (Kept, Kept), run: &[AnyStep], seed: Option<u64>) -> Result<(), Error> {

@@ -4,8 +4,9 @@ use super::Conformance;
 use super::error::or_panic;
 use super::explore::Comparison;
 use super::report::Report;
+use ahash::HashMap;
 use stateright::Model;
-use synod::system::AnyStep;
+use synod::system::{AnyState, AnyStep};
 
 /// A step that the system itself does not allow.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,7 +19,13 @@ pub struct NotAStep {
 
 impl Conformance {
     /// Checks `run` against the specification, up to the first rejected step. Deliveries that change nothing are
-    /// skipped, because the system may not offer them as steps.
+    /// skipped, because the system may not offer them as steps. The run may duplicate any message.
+    ///
+    /// Once the specification has allowed a delivery to remove its message, the messages that the run ignores or never
+    /// delivers are removed too, between two steps. The time for a step then does not grow with the run. If the
+    /// network [keeps](synod::system::AnySystem::keeps_messages) all messages, each step takes longer than the last.
+    ///
+    /// Old states are forgotten, so the report may count a state or step of the specification more than once.
     ///
     /// # Errors
     ///
@@ -32,24 +39,93 @@ impl Conformance {
         let mut comparison = or_panic(Comparison::new(self, &specification)).in_haste();
         let mut state = self.system.init_states().remove(0);
         let mut kept = or_panic(comparison.begin(&state));
-        let mut enabled = Vec::new();
+        let mut deliveries = Deliveries::of(run);
+        let mut removes_messages = false;
         for (place, step) in run.iter().enumerate() {
-            let next = self.system.next_state(&state, step.clone());
-            if next.as_ref() == Some(&state) {
-                continue;
+            deliveries.take(step);
+            let not_a_step = || NotAStep { place, step: self.system.format_action(step) };
+            match self.successor(&state, step).ok_or_else(not_a_step)? {
+                Successor::Same => continue,
+                Successor::Ignored(_) if !removes_messages => continue,
+                Successor::Ignored(next) => {
+                    state = next;
+                    kept = or_panic(comparison.arrive(&state));
+                }
+                Successor::Step(next) => {
+                    let next_kept = or_panic(comparison.arrive(&next));
+                    if let Some(refused) = or_panic(comparison.judge_step(&state, step, kept, next_kept)) {
+                        or_panic(comparison.refuse(refused, &run[..=place], None));
+                        break;
+                    }
+                    removes_messages |= step.delivery().as_ref() == Some(step) && !self.system.keeps_messages();
+                    state = next;
+                    kept = next_kept;
+                }
             }
-            enabled.clear();
-            self.system.actions(&state, &mut enabled);
-            let Some(next) = next.filter(|_| enabled.contains(step)) else {
-                return Err(NotAStep { place, step: self.system.format_action(step) });
-            };
-            let next_kept = or_panic(comparison.arrive(&next));
-            if let Some(refused) = or_panic(comparison.judge_step(&state, step, kept, next_kept)) {
-                or_panic(comparison.refuse(refused, &run[..=place], None));
-                break;
+            if removes_messages && let Some(rest) = deliveries.without_lost_messages(&state) {
+                state = rest;
+                kept = or_panic(comparison.arrive(&state));
             }
-            (state, kept) = (next, next_kept);
+            kept = or_panic(comparison.forget_all_but(kept));
         }
         Ok(comparison.report())
+    }
+
+    /// Returns `None` if the system does not allow the step.
+    fn successor(&self, state: &AnyState, step: &AnyStep) -> Option<Successor> {
+        let system = &self.system;
+        let delivery = step.delivery();
+        if delivery.is_some() && !system.keeps_messages() && !state.has_message_of(step) {
+            return None;
+        }
+        let next = system.next_state(state, step.clone())?;
+        if next == *state {
+            return Some(Successor::Same);
+        }
+        let mut enabled = Vec::new();
+        system.actions(state, &mut enabled);
+        let offered = delivery.filter(|_| step.death().is_none());
+        if enabled.contains(offered.as_ref().unwrap_or(step)) {
+            return Some(Successor::Step(next));
+        }
+        system.is_ignored(state, step).then_some(Successor::Ignored(next))
+    }
+}
+
+/// The state after a step of a run.
+enum Successor {
+    Same,
+    /// The receiver ignores the message, which the system does not treat as a step.
+    Ignored(AnyState),
+    Step(AnyState),
+}
+
+/// How often the rest of a run delivers each message.
+struct Deliveries(HashMap<AnyStep, usize>);
+
+impl Deliveries {
+    fn of(run: &[AnyStep]) -> Self {
+        let mut counts = HashMap::default();
+        for delivery in run.iter().filter_map(AnyStep::delivery) {
+            *counts.entry(delivery).or_default() += 1;
+        }
+        Deliveries(counts)
+    }
+
+    fn take(&mut self, step: &AnyStep) {
+        if let Some(count) = step.delivery().and_then(|delivery| self.0.get_mut(&delivery)) {
+            *count -= 1;
+        }
+    }
+
+    /// Returns the state without the copies of messages that the rest of the run cannot deliver, if it has any.
+    fn without_lost_messages(&self, state: &AnyState) -> Option<AnyState> {
+        let mut copies = HashMap::<AnyStep, usize>::default();
+        let rest = state.with_messages(|delivery| {
+            let copies = copies.entry(delivery.clone()).or_default();
+            *copies += 1;
+            self.0.get(delivery).is_some_and(|deliveries| *copies <= *deliveries)
+        });
+        (rest != *state).then_some(rest)
     }
 }

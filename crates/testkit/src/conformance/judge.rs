@@ -27,6 +27,9 @@ pub(super) struct Judge<'t> {
     evaluator: Evaluator<'t>,
     states: Store,
     allowed: HashSet<(Kept, Kept)>,
+    /// The numbers of the states and of the steps that have been forgotten.
+    forgotten_states: u64,
+    forgotten_steps: u64,
     /// By the variables that change in them: how many distinct steps each action was found to allow.
     taken: HashMap<Changed, Vec<u64>>,
     evaluating: Duration,
@@ -49,6 +52,8 @@ impl<'t> Judge<'t> {
             states: evaluator.store(),
             evaluator,
             allowed: HashSet::default(),
+            forgotten_states: 0,
+            forgotten_steps: 0,
             taken: HashMap::default(),
             evaluating: Duration::ZERO,
             is_taken: vec![false; specification.actions.len()],
@@ -69,6 +74,21 @@ impl<'t> Judge<'t> {
             let found = Vec::from_iter(state.keys());
             Error::new(format!("{name} has the variables {variables:?}; a state is mapped to {found:?}"))
         })
+    }
+
+    /// Returns the number of elements in the values of all states.
+    pub(super) fn size(&self) -> usize {
+        self.states.size()
+    }
+
+    /// Forgets all other states, and all steps. Returns the new index of the state.
+    pub(super) fn forget_all_but(&mut self, kept: Kept) -> Result<Kept, Error> {
+        let state = self.state(kept);
+        self.forgotten_states = self.state_count() - 1;
+        self.forgotten_steps = self.step_count();
+        self.states = self.evaluator.store();
+        self.allowed.clear();
+        self.keep(&state)
     }
 
     /// Whether `Init` allows a state.
@@ -134,12 +154,12 @@ impl<'t> Judge<'t> {
 
     /// How many distinct states have been kept.
     pub(super) fn state_count(&self) -> u64 {
-        self.states.state_count() as u64
+        self.forgotten_states + self.states.state_count() as u64
     }
 
     /// How many distinct steps have been allowed.
     pub(super) fn step_count(&self) -> u64 {
-        self.allowed.len() as u64
+        self.forgotten_steps + self.allowed.len() as u64
     }
 
     /// Each action, and how many distinct steps it was found to allow.

@@ -2,7 +2,7 @@
 
 use super::oracle::{self, Oracle};
 use super::rerun::{Ordinal, rerun};
-use super::specification::{FollowSpec, SpecError, SpecResult, follow, system_of};
+use super::specification::{FollowSpec, SpecError, SpecResult, follow_on_either_network};
 use super::{Checker, Outcome, ReplayError, Report, Verdict};
 use crate::conformance::Conformance;
 use std::path::Path;
@@ -76,18 +76,22 @@ impl<A: Runnable> Replayer<A> {
 
     /// Also checks the merged run of all nodes against a TLA+ specification.
     ///
-    /// `conformance` receives a [system](system_of) of the actors that allows the recorded run, and adds the history
-    /// and the refinement mapping, as for model checking. The specification's constants must cover the recorded values.
+    /// `conformance` receives a system of the actors that allows the recorded run, and adds the history and the
+    /// refinement mapping, as for model checking. The specification's constants must cover the recorded values.
+    ///
+    /// A delivery removes its message, unless the recording delivers it again. If the specification rejects that, the
+    /// run is checked on a [system](super::system_of) in which every message stays in flight. Each step then takes
+    /// longer than the previous one.
     pub fn with_conformance(self, conformance: impl Fn(System<A>) -> Conformance + Send + Sync + 'static) -> Self {
         let make = self.make.clone();
         self.with_spec(move |run| {
             let processes = run.requests.len();
-            follow(&conformance(system_of(System::new((0..processes).map(|_| make(processes))), run)), run)
+            follow_on_either_network(System::new((0..processes).map(|_| make(processes))), &conformance, run)
         })
     }
 
-    /// Also checks the merged run of all nodes with `spec`, which usually ends by calling [`follow`]. This is the
-    /// general form of [`with_conformance`](Self::with_conformance).
+    /// Also checks the merged run of all nodes with `spec`, which usually ends by calling [`follow`](super::follow).
+    /// This is the general form of [`with_conformance`](Self::with_conformance).
     pub fn with_spec(self, spec: impl Fn(&Merged<A>) -> Result<SpecResult, SpecError> + Send + Sync + 'static) -> Self {
         Replayer { spec: Some(Arc::new(spec)), ..self }
     }
@@ -108,8 +112,8 @@ impl<A: Runnable> Replayer<A> {
         Box::new(self)
     }
 
-    /// Checks the recordings in `paths`, which are files or directories. The specification check covers the whole run,
-    /// and each step takes longer than the previous one; [`replay`](super::replay) takes a limit.
+    /// Checks the recordings in `paths`, which are files or directories. The specification check covers the whole run;
+    /// [`replay`](super::replay) takes a limit.
     ///
     /// # Errors
     ///

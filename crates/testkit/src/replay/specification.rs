@@ -1,6 +1,7 @@
 //! Checks the merged run of a cluster against a TLA+ specification.
 
 use crate::conformance::{Conformance, NotAStep, Report};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use synod::event::{Data, Module};
 use synod::runtime::replay::{Merged, Place};
@@ -68,8 +69,55 @@ pub fn crashes<A: Module>(run: &Merged<A>) -> u8 {
 ///
 /// Fails if the system of `conformance` does not allow a step.
 pub fn follow<A: Module>(conformance: &Conformance, run: &Merged<A>) -> Result<SpecResult, SpecError> {
-    let steps: Vec<_> = run.steps.iter().map(AnyStep::of::<A>).collect();
-    let held = conformance.follow(&steps).map(|report| {
+    follow_steps(conformance, run, &Vec::from_iter(run.steps.iter().map(AnyStep::of::<A>)))
+}
+
+/// Checks `run` against a specification whose network is not known. `conformance` maps the systems that allow the run.
+///
+/// In one specification a delivery removes its message, and in another every message stays in flight forever. The run
+/// is a run of a system with either network, so it conforms if it does as one of them. Otherwise the result is that of
+/// the network with which the specification allows more of it.
+pub(super) fn follow_on_either_network<A: Module>(
+    system: System<A>,
+    conformance: &dyn Fn(System<A>) -> Conformance,
+    run: &Merged<A>,
+) -> Result<SpecResult, SpecError> {
+    let keeping = system_of(system, run);
+    let removing = keeping.clone().network(Network::unordered().loss(Limit::Unlimited));
+    let removed = follow_steps(&conformance(removing), run, &with_duplications(run));
+    if removed.as_ref().is_ok_and(|result| result.report.refusal.is_none()) {
+        return removed;
+    }
+    let kept = follow(&conformance(keeping), run);
+    // A step that the system does not allow ends a check only after all earlier ones have conformed.
+    let progress = |result: &Result<SpecResult, SpecError>| match result {
+        Ok(SpecResult { report, .. }) => report.refusal.as_ref().map_or(usize::MAX, |refusal| refusal.place),
+        Err(_) => usize::MAX - 1,
+    };
+    if progress(&removed) > progress(&kept) { removed } else { kept }
+}
+
+/// Returns the steps of `run`, in which a delivery keeps its message in flight if a later one delivers it again.
+fn with_duplications<A: Module>(run: &Merged<A>) -> Vec<AnyStep> {
+    let mut delivered_later = BTreeSet::new();
+    let mut steps = Vec::new();
+    for (step, origin) in run.steps.iter().zip(&run.origins).rev() {
+        let mut step = step.clone();
+        if let (Step::Deliver { envelope, kept, .. }, Some(origin)) = (&mut step, origin) {
+            *kept = !delivered_later.insert((envelope.from, origin.step, origin.place));
+        }
+        steps.push(AnyStep::of::<A>(&step));
+    }
+    steps.reverse();
+    steps
+}
+
+fn follow_steps<A: Module>(
+    conformance: &Conformance,
+    run: &Merged<A>,
+    steps: &[AnyStep],
+) -> Result<SpecResult, SpecError> {
+    let held = conformance.follow(steps).map(|report| {
         let refused = report.refusal.as_ref().and_then(|refusal| run.places.get(refusal.place).cloned());
         SpecResult { report, refused }
     });
@@ -87,3 +135,6 @@ pub fn follow<A: Module>(conformance: &Conformance, run: &Merged<A>) -> Result<S
 fn by_itself<A: Module>(step: &Action<A>) -> Option<&LocalOf<A>> {
     if let Step::Act { local, .. } = step { Some(local) } else { None }
 }
+
+#[cfg(test)]
+mod tests;

@@ -8,7 +8,7 @@ use super::twin::{erased_envelope, erased_local, typed_local};
 use super::value::shared;
 use crate::event::{Data, Module};
 use crate::system::fault::Death;
-use crate::system::global::{Standing, Step};
+use crate::system::global::{Cells, Standing, Step};
 use crate::system::model::{NO_PANIC, UNCHECKED, Verdicts, conditions};
 use crate::system::plain::{Action, State};
 use crate::system::property::{Kind, Reads};
@@ -97,6 +97,20 @@ impl AnySystem {
     /// Returns `true` if the network may reorder the messages from one process to another.
     pub fn reorders_messages(&self) -> bool {
         !self.system.rules().network.is_fifo()
+    }
+
+    /// Returns `true` if a delivered message stays in flight, because duplication is unlimited.
+    pub fn keeps_messages(&self) -> bool {
+        self.system.rules().network.is_set()
+    }
+
+    /// Returns `true` if `step` delivers a message that changes nothing at its running receiver, and causes no output.
+    pub fn is_ignored(&self, state: &AnyState, step: &AnyStep) -> bool {
+        let Step::Deliver { envelope, .. } = &step.0 else { return false };
+        let mut cells = self.cells();
+        let (_, to) = cells.ends(envelope);
+        let receiver = &state.kept.processes[to];
+        cells.standing(receiver) == Standing::Up && cells.notice(to, receiver, envelope).is_none()
     }
 
     /// Returns a word for each kind of fault that the system allows, such as "loss" or "restart".
@@ -254,6 +268,19 @@ impl AnyState {
         seen(&self.kept.untyped(), |seen| seen.view(look))
     }
 
+    /// Returns `true` if the message that `step` delivers is in flight.
+    pub fn has_message_of(&self, step: &AnyStep) -> bool {
+        step.0.envelope().is_some_and(|envelope| self.kept.network.contains(envelope))
+    }
+
+    /// Returns the state with only some of its messages in flight. `keep` receives the [delivery](AnyStep::delivery) of
+    /// each copy.
+    pub fn with_messages(&self, mut keep: impl FnMut(&AnyStep) -> bool) -> Self {
+        let mut state = self.clone();
+        state.kept.retain_messages(|envelope, _| keep(&AnyStep::delivering(envelope)));
+        state
+    }
+
     /// Converts the state to its typed form.
     ///
     /// # Panics
@@ -310,6 +337,15 @@ impl AnyStep {
     /// Returns the crash that occurs during this step, if any.
     pub fn death(&self) -> Option<Death> {
         self.0.death()
+    }
+
+    /// If this step is a delivery, returns it without a duplication or a crash.
+    pub fn delivery(&self) -> Option<Self> {
+        if let Step::Deliver { envelope, .. } = &self.0 { Some(AnyStep::delivering(envelope)) } else { None }
+    }
+
+    fn delivering(envelope: &Digested) -> Self {
+        AnyStep(Step::Deliver { envelope: envelope.clone(), kept: false, death: None })
     }
 
     /// Returns this step without its crash.
