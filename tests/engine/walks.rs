@@ -39,7 +39,8 @@ fn even_walks_that_see_everything_prove_nothing() {
     // Five steps per walk, plus the initial state. Every walk terminated.
     assert_eq!((report.generated, report.depth, report.threads), (16, 6, 1));
     assert!(report.quiescent);
-    let expected = Walked { walks: walks(1, 3, 100), begun: 3, ended: 3, longest: 5, share: Some(1.0) };
+    let expected =
+        Walked { walks: walks(1, 3, 100), is_swarm: false, begun: 3, ended: 3, longest: 5, share: Some(1.0) };
     assert_eq!(walked(&report), expected);
     // A reached `sometimes` is verified; all other properties are incomplete.
     assert_eq!((report.property("five").verdict, report.property("five").steps), (Verdict::Verified, Some(5)));
@@ -60,7 +61,7 @@ fn a_walk_stops_at_its_step_limit() {
     let system = line().sometimes("two").that(is_in(0, [1; 2])).sometimes("three").that(is_in(0, [1; 3]));
     let report = check(&system).unique_states(6).walk(walks(1, 4, 2));
     assert_eq!((report.unique, report.generated, report.depth), (3, 9, 3));
-    let expected = Walked { walks: walks(1, 4, 2), begun: 4, ended: 0, longest: 2, share: Some(0.5) };
+    let expected = Walked { walks: walks(1, 4, 2), is_swarm: false, begun: 4, ended: 0, longest: 2, share: Some(0.5) };
     assert_eq!(walked(&report), expected);
     assert_eq!(report.property("two").verdict, Verdict::Verified);
     assert_eq!(report.property("three").verdict, Verdict::Incomplete);

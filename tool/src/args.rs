@@ -66,11 +66,12 @@ Examples:
   synod check NAME/SYSTEM --keep-going          every violated property, not only the first
   synod check NAME --property P                 one property, in the systems that have it
   synod check NAME/SYSTEM --walks 50 --seed 7   reproducible random walks
+  synod check NAME/SYSTEM --swarm 4096          look for bugs that are too deep for a full search
 
 A system is as expected if all its properties hold, or if the violation it declares is found first,
 at the declared number of steps. If its number of states is pinned, that must match too.
 A search that reaches a limit is incomplete: it proves nothing, and the exit code is 3. Random walks
-are always incomplete, but can find violations in systems too large to check exhaustively.")]
+and swarms are always incomplete, but can find violations in systems too large to check exhaustively.")]
 pub struct Check {
     /// Algorithms, families, systems or topics [default: all]
     #[arg(value_name = "NAME[/SYSTEM]")]
@@ -79,10 +80,10 @@ pub struct Check {
     #[arg(long)]
     pub slow: bool,
     /// Continue after a violation until every property is decided
-    #[arg(long, conflicts_with = "walks")]
+    #[arg(long, conflicts_with = "sampling")]
     pub keep_going: bool,
     /// Check only this property, in the systems that have it; may be repeated
-    #[arg(long = "property", value_name = "P", conflicts_with = "walks")]
+    #[arg(long = "property", value_name = "P", conflicts_with = "sampling")]
     pub properties: Vec<String>,
     /// Print one row per system on a terminal too, instead of one per algorithm
     #[arg(long)]
@@ -300,13 +301,17 @@ pub struct Join {
 pub struct Walking {
     /// Run COUNT random walks per system instead of an exhaustive search
     #[arg(long, value_name = "COUNT", value_parser = amount::positive, allow_hyphen_values = true)]
-    #[arg(conflicts_with = "threads")]
+    #[arg(group = "sampling", conflicts_with = "threads")]
     pub walks: Option<u64>,
-    /// Maximum steps per random walk [default: 1000]
-    #[arg(long, value_name = "N", value_parser = amount::depth, allow_hyphen_values = true, requires = "walks")]
+    /// Look for deep bugs with COUNT bounded searches per system, on all cores; 4096 is thorough
+    #[arg(long, value_name = "COUNT", value_parser = amount::positive, allow_hyphen_values = true)]
+    #[arg(group = "sampling")]
+    pub swarm: Option<u64>,
+    /// Maximum steps per random walk or bounded search [default: 1000]
+    #[arg(long, value_name = "N", value_parser = amount::depth, allow_hyphen_values = true, requires = "sampling")]
     pub steps: Option<usize>,
-    /// Random seed; the same seed gives the same walks [default: 1]
-    #[arg(long, value_name = "S", value_parser = amount::whole, allow_hyphen_values = true, requires = "walks")]
+    /// Random seed; the same seed gives the same walks or searches [default: 1]
+    #[arg(long, value_name = "S", value_parser = amount::whole, allow_hyphen_values = true, requires = "sampling")]
     pub seed: Option<u64>,
     /// Which of the walks are to be made here.
     #[command(flatten)]
@@ -314,17 +319,22 @@ pub struct Walking {
 }
 
 impl Walking {
-    /// The walks that are to be made here.
+    /// The walks, or the searches of the swarm, that are to be made here.
     pub fn walks(&self) -> Option<Walks> {
-        let part = self.sharding.part(self.walks?);
+        let part = self.sharding.part(self.count()?);
         let seed = self.first_seed().wrapping_add(part.start);
         Some(Walks { seed, count: part.end - part.start, steps: self.most_steps() })
     }
 
     /// The options that ask for all of them.
     pub fn whole(&self) -> String {
-        let (count, steps, seed) = (self.walks.unwrap_or_default(), self.most_steps(), self.first_seed());
-        format!("--walks {count} --steps {steps} --seed {seed}")
+        let (count, steps, seed) = (self.count().unwrap_or_default(), self.most_steps(), self.first_seed());
+        let option = if self.swarm.is_some() { "--swarm" } else { "--walks" };
+        format!("{option} {count} --steps {steps} --seed {seed}")
+    }
+
+    fn count(&self) -> Option<u64> {
+        self.walks.or(self.swarm)
     }
 
     fn first_seed(&self) -> u64 {

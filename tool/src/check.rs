@@ -58,10 +58,10 @@ fn run_for(
     interrupt: &Interrupt,
     out: &mut Output<'_>,
 ) -> Result<Exit, Refusal> {
-    if let (Some(share), None) = (args.walking.sharding.shard, args.walking.walks) {
+    if let (Some(share), None) = (args.walking.sharding.shard, args.walking.walks()) {
         let why = "an exhaustive search cannot be split, because it needs one set of visited states";
-        let instead = "add --walks COUNT, or check different systems on each machine";
-        return Err(Refusal(format!("--shard {share} requires --walks: {why}; {instead}")));
+        let instead = "add --swarm COUNT, or check different systems on each machine";
+        return Err(Refusal(format!("--shard {share} requires --swarm or --walks: {why}; {instead}")));
     }
     let chosen = scope::systems_with(&args.properties, select::systems(algorithms, &args.names)?)?;
     let walks = args.walking.walks();
@@ -85,7 +85,7 @@ fn run_for(
     let (mut done, mut refused, mut soaks) = (Vec::new(), Vec::new(), Vec::new());
     let detailed = table.as_ref().filter(|_| !is_overview);
     // The schedule runs only ordinary searches.
-    let width = if scope::is_given(args) { 1 } else { schedule::width(&effort(args)) };
+    let width = if scope::is_given(args) || walks.is_some() { 1 } else { schedule::width(&effort(args)) };
     std::thread::scope(|scope| {
         let mut schedule = Schedule::new(scope, &wanted, search.options(), width);
         let is_over = |out: &mut Output<'_>| interrupt.has_come() || !out.is_read();
@@ -155,6 +155,7 @@ fn check<'a>(
     let report = match schedule.take(place) {
         Some((progress, wait)) => Search::watch(&name, case.states(), &progress, wait),
         None => search.run(&name, case.states(), |options| match args.walking.walks() {
+            Some(searches) if args.walking.swarm.is_some() => case.swarm(options, searches),
             Some(walks) => case.walk(options, walks),
             None if scope::is_given(args) => scope::search(case, args, options),
             None => case.try_check(options),

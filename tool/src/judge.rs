@@ -119,6 +119,7 @@ pub fn cut(limit: Limit) -> &'static str {
         Limit::Time => "the search reached the time limit",
         Limit::Interrupt => "the search was interrupted",
         Limit::Walks => "random walks are not exhaustive",
+        Limit::Swarm => "a swarm is not exhaustive",
     }
 }
 

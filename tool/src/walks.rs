@@ -1,4 +1,4 @@
-//! Checks a system with random walks, which can refute its expected verdict but never confirm it.
+//! Checks a system with random walks or a swarm, which can refute its expected verdict but never confirm it.
 
 use crate::exit::Exit;
 use crate::judge::{Judgement, cut, found_as_expected, violation};
@@ -10,7 +10,8 @@ use synod_testkit::{Case, Expectation};
 pub fn judge(case: &Case, report: &Report, walked: &Walked) -> Judgement {
     let seen = seen(report, walked);
     let judgement = |exit, words: String| Judgement { exit, words: format!("{words}; {seen}") };
-    let too_many = case.expects == Expectation::Verified && report.unique > case.unique;
+    // A swarm counts states without the system's reductions.
+    let too_many = !walked.is_swarm && case.expects == Expectation::Verified && report.unique > case.unique;
     match (report.first_violation(), case.expects) {
         (Some(first), Expectation::Verified) => judgement(Exit::NotSo, format!("violated: {}", violation(first))),
         (None, _) if too_many => {
@@ -39,15 +40,18 @@ fn is_shorter(first: &PropertyReport, least: usize) -> bool {
 /// Returns a text like "100 random walks of at most 1,000 steps from seed 1 saw 1,234 states, 12.3 % of all".
 fn seen(report: &Report, walked: &Walked) -> String {
     let Walked { walks, begun, share, .. } = walked;
-    let made = match *begun == walks.count {
-        true => counted(walks.count, "random walk"),
-        false => format!("{} of {}", grouped(*begun), counted(walks.count, "random walk")),
+    let all = match walked.is_swarm {
+        true if walks.count == 1 => "1 bounded search".to_string(),
+        true => format!("{} bounded searches", grouped(walks.count)),
+        false => counted(walks.count, "random walk"),
     };
+    let made = if *begun == walks.count { all } else { format!("{} of {all}", grouped(*begun)) };
+    let at_least = if walked.is_swarm { "at least " } else { "" };
     let (length, states) = (steps(walks.steps), counted(report.unique, "state"));
     let share = share.map_or(String::new(), |share| format!(", {} of all", percent(share)));
-    let limit = report.limit.filter(|limit| *limit != Limit::Walks);
+    let limit = report.limit.filter(|limit| !matches!(limit, Limit::Walks | Limit::Swarm));
     let limit = limit.map_or(String::new(), |limit| format!("; {}", cut(limit)));
-    format!("{made} of at most {length} from seed {} saw {states}{share}{limit}", walks.seed)
+    format!("{made} of at most {length} from seed {} saw {at_least}{states}{share}{limit}", walks.seed)
 }
 
 fn percent(share: f64) -> String {

@@ -34,7 +34,15 @@ fn joined_shards_match_an_unsharded_simulation() {
 
 #[test]
 fn join_adds_up_the_walks_of_all_shards() {
-    let command = "check paxos/three_ballots --walks 10 --steps 40 --seed 3";
+    assert_shards_add_up("check paxos/three_ballots --walks 10 --steps 40 --seed 3");
+}
+
+#[test]
+fn join_adds_up_the_searches_of_a_swarm() {
+    assert_shards_add_up("check paxos/three_ballots --swarm 10 --steps 40 --seed 3");
+}
+
+fn assert_shards_add_up(command: &str) {
     let (alone, together) = (run(&format!("{command} --json")), join(&shares(command, 4)));
     assert_eq!((alone.code, together.code), (Some(3), Some(3)), "{}", together.stderr);
     let (alone, together) = (&alone.json()[0], &together.json()[0]);
@@ -53,7 +61,10 @@ fn join_adds_up_the_walks_of_all_shards() {
 fn invalid_shard_and_join_arguments_are_rejected_with_the_reason() {
     let directory = env!("CARGO_TARGET_TMPDIR");
     for (arguments, why) in [
-        ("check paxos/one_process --shard 1/2", "--shard 1/2 requires --walks: an exhaustive search cannot be split"),
+        (
+            "check paxos/one_process --shard 1/2",
+            "--shard 1/2 requires --swarm or --walks: an exhaustive search cannot be split",
+        ),
         ("simulate paxos/one_process --shard 1/2", "--shard 1/2 requires --runs: "),
         ("simulate paxos/one_process --runs 5 --events 9", "'--events <N>'"),
         ("check paxos/one_process --walks 5 --shard 3/2", "the shard number must be between 1 and 2"),

@@ -3,7 +3,7 @@
 use crate::{Explorable, Fallen};
 use synod::check::{self, Options, Refused, Report, Walks};
 use synod::event::{Data, Module};
-use synod::system::{AnySystem, Parameter, ResizeError, System};
+use synod::system::{AnySystem, Kind, Parameter, ResizeError, System};
 
 /// A system of an algorithm, and the expected result of checking it.
 pub struct Case {
@@ -131,11 +131,13 @@ impl Case {
     }
 
     /// Returns `true` if a violation found by simulation is consistent with the expectation. In a system that expects a
-    /// violation, other properties may be violated too, but not by a shorter run.
+    /// violation, other properties may be violated too, but no safety property by a shorter run.
     pub fn foresees(&self, fallen: &Fallen) -> bool {
         let steps = fallen.shrunk.trace.as_ref().map(|trace| trace.steps.len());
-        let is_resized = self.system.is_resized();
-        matches!(self.expects, Expectation::Violated { steps: least, .. } if steps >= Some(least) || is_resized)
+        // The checker's counterexample to a liveness property need not be a shortest one.
+        let is_liveness = |(name, kind): &(&str, Kind)| *name == fallen.property && kind.is_liveness();
+        let has_any_length = self.system.is_resized() || self.system.properties().iter().any(is_liveness);
+        matches!(self.expects, Expectation::Violated { steps: least, .. } if steps >= Some(least) || has_any_length)
     }
 
     /// Model-checks the system. If a violation is expected, the report includes its counterexample.
@@ -171,6 +173,15 @@ impl Case {
             walked.share = Some(report.unique as f64 / all as f64);
         }
         Ok(report)
+    }
+
+    /// Looks for a violation with a [swarm](check::Check::swarm) of bounded searches.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the checker rejects the system or the options.
+    pub fn swarm(&self, options: &Options, searches: Walks) -> Result<Report, Refused> {
+        check::check(&self.system).options(self.tracing(options)).try_swarm(searches)
     }
 
     /// Returns `options`, requesting by default the trace of the property that is expected to be violated.

@@ -1,4 +1,4 @@
-//! Combines the results of random walks on several machines.
+//! Combines the results of random walks or swarms on several machines.
 //!
 //! Walks and steps are summed. States are not, because several machines may have visited the same ones: the largest
 //! count of any machine is a lower bound. A shorter run may exist through states that other machines visited, so depths
@@ -51,7 +51,7 @@ fn add(all: &mut Row, share: Row) -> Result<(), &'static str> {
     all.seconds += share.seconds;
     all.threads = all.threads.max(share.threads);
     all.verdict = worst(&all.verdict, &share.verdict);
-    if share.limit.as_deref() != Some(Limit::Walks.name()) {
+    if ![Limit::Walks, Limit::Swarm].iter().any(|limit| share.limit.as_deref() == Some(limit.name())) {
         all.limit = share.limit;
     }
     for (property, more) in all.properties.iter_mut().zip(share.properties) {

@@ -92,7 +92,7 @@ impl Row {
 }
 
 fn walked(walked: Walked) -> WalkedRow {
-    let Walked { walks, begun, ended, longest, share } = walked;
+    let Walked { walks, begun, ended, longest, share, .. } = walked;
     WalkedRow { seed: walks.seed, count: walks.count, steps: walks.steps, begun, ended, longest, share }
 }
 

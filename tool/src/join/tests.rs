@@ -25,7 +25,7 @@ fn simulated(names: &[&str], runs: u64, seed: u64, sharding: Sharding) -> (Exit,
 
 fn walked(names: &[&str], walks: u64, sharding: Sharding) -> (Exit, String) {
     let names = names.iter().map(ToString::to_string).collect();
-    let walking = Walking { walks: Some(walks), steps: Some(10), seed: Some(u64::MAX), sharding };
+    let walking = Walking { walks: Some(walks), swarm: None, steps: Some(10), seed: Some(u64::MAX), sharding };
     let args = Check {
         names,
         slow: false,

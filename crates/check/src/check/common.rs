@@ -74,6 +74,13 @@ impl<'a> Common<'a> {
         self.compare_with_budget(2 * (visited.bytes() + visited.growth()) as u64);
     }
 
+    /// Compares a swarm, whose searches have visited `states` states in all, with the limits.
+    pub fn watch_count(&self, states: u64, depth: usize) {
+        self.states.store(states as usize, Ordering::Relaxed);
+        self.report_and_compare(depth);
+        self.compare_with_budget(0);
+    }
+
     /// Ends the search with this limit, unless another limit has ended it already.
     pub fn reach_limit(&self, limit: Limit) {
         let _ = self.limit.compare_exchange(0, limit.code(), Ordering::Relaxed, Ordering::Relaxed);
@@ -100,15 +107,19 @@ impl<'a> Common<'a> {
     pub fn watch_limits(&self, visited: &Visited, depth: usize) {
         self.states.store(visited.count(), Ordering::Relaxed);
         self.bytes.store(visited.bytes(), Ordering::Relaxed);
-        let used = self.recently_resident().unwrap_or_else(|| self.bytes_counted());
-        if let Some(progress) = &self.options.progress {
-            let states = self.states.load(Ordering::Relaxed) as u64;
-            progress.tell(states, self.generated.load(Ordering::Relaxed), depth, used);
-        }
-        self.reporter.look(self.source, self.started.elapsed(), visited.count(), depth);
-        self.compare_with_limits(used);
+        self.report_and_compare(depth);
         self.record_size(visited);
         self.compare_with_budget(0);
+    }
+
+    fn report_and_compare(&self, depth: usize) {
+        let states = self.states.load(Ordering::Relaxed);
+        let used = self.recently_resident().unwrap_or_else(|| self.bytes_counted());
+        if let Some(progress) = &self.options.progress {
+            progress.tell(states as u64, self.generated.load(Ordering::Relaxed), depth, used);
+        }
+        self.reporter.look(self.source, self.started.elapsed(), states, depth);
+        self.compare_with_limits(used);
     }
 
     /// Tells the budget the size of the visited set. Its table asks before it grows, but an arena doubles unasked when

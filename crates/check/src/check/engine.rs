@@ -1,4 +1,5 @@
-//! Runs the phases of a check of actors: the search or the random walks, the validations, liveness and the report.
+//! Runs the phases of a check of actors: the search, random walks or a swarm, and then the validations, liveness and
+//! the report.
 
 use super::assumptions::UNREAD_HISTORY;
 use super::common::Common;
@@ -9,7 +10,7 @@ use super::report::{Report, Walks, overall};
 use super::selection::{Scope, Selection};
 use super::share::{Explored, Share};
 use super::source::Source;
-use super::{boundary, determinism, goals, livelock, liveness, quotient, walk};
+use super::{boundary, determinism, goals, livelock, liveness, quotient, swarm, walk};
 use crate::system::Kind;
 use synod_platform::time::Instant;
 
@@ -51,6 +52,23 @@ pub(super) fn explore_at_random(source: &dyn Source, options: &Options, scope: &
     let selection = Selection::apply(scope, &mut common.conditions);
     let (explored, walked) = walk::walk(&common, &selection, walks);
     Report { walked: Some(walked), ..report(&common, &selection, &explored, started) }
+}
+
+pub(super) fn explore_in_swarm(source: &dyn Source, options: &Options, scope: &Scope, searches: Walks) -> Report {
+    refuse_nonsense(source);
+    let started = Instant::now();
+    let mut common = Common::new(source, options, options.thread_count());
+    let selection = Selection::apply(scope, &mut common.conditions);
+    let swarm::Swarmed { explored, walked, states } = swarm::swarm(&common, &selection, searches);
+    Report {
+        unique: states,
+        orbits: None,
+        depth: walked.longest + 1,
+        bytes_per_state: 0.0,
+        threads: common.threads,
+        walked: Some(walked),
+        ..report(&common, &selection, &explored, started)
+    }
 }
 
 fn refuse_nonsense(source: &dyn Source) {

@@ -102,6 +102,11 @@ impl<'a> Expander<'a> {
         Expander { shuffle: seed.map(Random::new), direct: self.direct.filter(|_| seed.is_none()), ..self }
     }
 
+    /// Writes the rows of the states themselves, instead of the representatives of their classes.
+    pub fn without_classes(self) -> Self {
+        Expander { quotient: None, ..self }
+    }
+
     /// Evaluates only the selected properties. The others hold.
     pub fn selecting(mut self, selection: &Selection) -> Self {
         self.judge.ignore(selection.ignored(&self.source.conditions()));
@@ -192,6 +197,17 @@ impl<'a> Expander<'a> {
     pub fn load(&mut self, visited: &Visited, place: Place) {
         visited.read(place, &mut self.here);
         self.origins.iter_mut().for_each(|origins| origins.advance(place));
+        self.enter();
+    }
+
+    /// Makes the state with this row the current one.
+    pub fn load_row(&mut self, row: &Row) {
+        self.here.copy(row);
+        self.enter();
+    }
+
+    #[inline]
+    fn enter(&mut self) {
         self.is_decoded = false;
         // An undecoded row has the processes and the history in one word each.
         if has_large(&self.here[..=self.rules.processes]) {

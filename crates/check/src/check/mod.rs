@@ -27,8 +27,9 @@
 //!
 //! # Large state spaces
 //!
-//! [`Check::max_steps`] bounds the length of runs, and [`Check::walk`] makes random walks. Both can find violations. If
-//! they find none, the verdict is [`Verdict::Incomplete`] and the report says how far the search got.
+//! [`Check::swarm`] looks for bugs beyond the depth that an exhaustive search reaches. [`Check::max_steps`] bounds the
+//! length of runs, and [`Check::walk`] makes random walks. If they find no violation, the verdict is
+//! [`Verdict::Incomplete`] and the report says how far the search got.
 //!
 //! # How it works
 //!
@@ -97,6 +98,7 @@ mod source;
 mod state;
 mod stateright;
 mod subject;
+mod swarm;
 mod trace;
 mod transitions;
 mod unread;
@@ -122,8 +124,8 @@ pub use subject::{Inside, Subject};
 pub use vacuity::Vacuity;
 
 use crate::system::Reads;
-use engine::{explore, explore_at_random};
-use refused::unless_refused;
+use engine::{explore, explore_at_random, explore_in_swarm};
+use refused::{refuse, unless_refused};
 use selection::Scope;
 use std::num::NonZeroUsize;
 use subject::Form;
@@ -318,6 +320,55 @@ impl<S: Subject + ?Sized> Check<'_, S> {
             walked.share = Some(report.unique as f64 / total as f64);
         }
         Ok(report)
+    }
+
+    /// Looks for a violation of an `always` or `finally` property with a swarm of bounded searches, on all cores. Use
+    /// it for a bug that is too deep for an exhaustive search. The verdict is [`Verdict::Violated`] or
+    /// [`Verdict::Incomplete`]. A counterexample is shortened, but need not be a shortest one.
+    ///
+    /// Each search is breadth-first, but keeps only some states of each level: above all those in which local states
+    /// and messages occur together for the first time. An odd seed keeps 16, and each factor of two in the seed doubles
+    /// that, up to 65,536. So twice as many searches take a little more than twice the time, and 4,096 include every
+    /// width. A search ends after about four million states.
+    ///
+    /// The result does not depend on the threads. The searches use no symmetry or normal form. [`Report::unique`] is
+    /// the largest number of states in one search, and [`Check::max_states`] limits the sum over all searches.
+    ///
+    /// ```
+    /// # use synod::broadcast::{Broadcast, best_effort::BestEffort};
+    /// # use synod::system::{Observation, Script, System};
+    /// use synod::check::{Walks, check};
+    ///
+    /// let system = System::new(vec![BestEffort::<u8>::new(9); 9])
+    ///     .script(0, Script::at_any_time([1, 2, 3, 4].map(Broadcast)))
+    ///     .observing(0, |delivered, seen| *delivered += u8::from(matches!(seen, Observation::Indication { .. })))
+    ///     .always("some delivery is missing")
+    ///     .history(|delivered| *delivered < 36);
+    /// // There are more than four billion states.
+    /// let report = check(&system).swarm(Walks { seed: 1, count: 100, steps: 1_000 });
+    /// assert_eq!(report.first_violation().unwrap().steps, Some(36));
+    /// ```
+    ///
+    /// # Panics
+    ///
+    /// Panics if the system is [rejected](Refused), or is a model without actors.
+    #[track_caller]
+    #[doc(alias = "beam search", alias = "bug hunting")]
+    pub fn swarm(self, searches: Walks) -> Report {
+        self.try_swarm(searches).unwrap_or_else(|refused| panic!("{refused}"))
+    }
+
+    /// Like [`Check::swarm`], but returns an error if the system is rejected.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the system's settings conflict, a declaration about it is false, or it is a model without
+    /// actors.
+    pub fn try_swarm(self, searches: Walks) -> Result<Report, Refused> {
+        unless_refused(|| match self.inside() {
+            Form::Actors(source) => explore_in_swarm(&*source, &self.options, &self.scope, searches),
+            Form::Model(_) => refuse("a swarm needs the local states of actors: for this model, use `walk`", ""),
+        })
     }
 
     /// Runs the check and asserts that every property holds.

@@ -43,12 +43,15 @@ pub enum Limit {
     Interrupt,
     /// The search made random walks instead of exploring every state.
     Walks,
+    /// The search was a swarm of bounded searches.
+    Swarm,
 }
 
 impl Limit {
-    const ALL: [Limit; 6] = [Limit::Memory, Limit::States, Limit::Depth, Limit::Time, Limit::Interrupt, Limit::Walks];
+    const ALL: [Limit; 7] =
+        [Limit::Memory, Limit::States, Limit::Depth, Limit::Time, Limit::Interrupt, Limit::Walks, Limit::Swarm];
 
-    /// Returns "memory", "states", "depth", "time", "interrupt" or "random walks".
+    /// Returns "memory", "states", "depth", "time", "interrupt", "random walks" or "swarm".
     pub fn name(self) -> &'static str {
         match self {
             Limit::Memory => "memory",
@@ -57,6 +60,7 @@ impl Limit {
             Limit::Time => "time",
             Limit::Interrupt => "interrupt",
             Limit::Walks => "random walks",
+            Limit::Swarm => "swarm",
         }
     }
 
@@ -182,7 +186,7 @@ pub struct Report {
     pub quiescent: bool,
     /// The message of a property's panic, if one panicked.
     pub panic: Option<String>,
-    /// Statistics on the random walks, if any were made.
+    /// Statistics on the random walks or the swarm, if the search was one of these.
     pub walked: Option<Walked>,
 }
 
@@ -255,7 +259,7 @@ impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let limit = match self.limit {
             None => String::new(),
-            Some(Limit::Walks) => format!(" ({})", Limit::Walks.name()),
+            Some(limit @ (Limit::Walks | Limit::Swarm)) => format!(" ({})", limit.name()),
             Some(limit) => format!(" ({} limit)", limit.name()),
         };
         writeln!(
@@ -300,7 +304,8 @@ impl fmt::Display for Report {
     }
 }
 
-/// Parameters for random walks. Walks are reproducible on every machine.
+/// Parameters for random walks, or for the searches of a [swarm](super::Check::swarm). They are reproducible on every
+/// machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Walks {
     /// The seed of the first walk. Each later walk adds 1.
@@ -311,11 +316,13 @@ pub struct Walks {
     pub steps: usize,
 }
 
-/// Statistics on random walks.
+/// Statistics on random walks, or on the searches of a swarm.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Walked {
     /// The walks that were requested.
     pub walks: Walks,
+    /// Whether each walk was a search of a [swarm](super::Check::swarm).
+    pub is_swarm: bool,
     /// The number of walks started. It is lower than requested if a violation or a limit ended the search.
     pub begun: u64,
     /// The number of walks that reached a terminal state.
@@ -329,7 +336,8 @@ pub struct Walked {
 impl fmt::Display for Walked {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Walks { seed, count, steps } = self.walks;
-        write!(f, "{} of {count} random walks of at most {steps} steps from seed {seed}: ", self.begun)?;
+        let kind = if self.is_swarm { "bounded searches" } else { "random walks" };
+        write!(f, "{} of {count} {kind} of at most {steps} steps from seed {seed}: ", self.begun)?;
         write!(f, "{} terminated, the longest has {} steps", self.ended, self.longest)?;
         self.share.map_or(Ok(()), |share| write!(f, ", {:.1} % of all states were visited", share * 100.0))
     }

@@ -19,7 +19,6 @@ use super::source::NumberedStep;
 use super::visited::{Place, Visited};
 use crate::random::Random;
 use crate::sort::sort_by;
-use std::ops::Range;
 
 /// The number of steps between two checks of the limits.
 const STEPS_BETWEEN_LOOKS: u32 = 1 << 10;
@@ -37,10 +36,10 @@ pub(super) fn walk(common: &Common<'_>, selection: &Selection, walks: Walks) -> 
         next: Row::default(),
         ways: Vec::new(),
         until_look: 0,
-        walked: Walked { walks, begun: 0, ended: 0, longest: 0, share: None },
+        walked: Walked { walks, is_swarm: false, begun: 0, ended: 0, longest: 0, share: None },
     };
     walker.all();
-    (walker.in_levels(), walker.walked)
+    (in_levels(common, &mut walker.expander, &walker.seen, walker.share.generated), walker.walked)
 }
 
 struct Walker<'a> {
@@ -128,38 +127,33 @@ impl Walker<'_> {
         self.until_look -= 1;
         self.common.has_memory(&self.seen);
     }
+}
 
-    /// Arranges the visited states in levels, each by the shortest run through visited states.
-    fn in_levels(&mut self) -> Explored {
-        let mut visited = Visited::new(1, 0);
-        let mut share = Share::new(&self.common.conditions, visited.begin(0));
-        share.generated = self.share.generated;
-        if let Some(row) = self.expander.begin() {
-            visited.add(row);
-        }
-        for level in 0.. {
-            let rows = share.levels[level]..visited.end(0);
-            self.next_level(level, rows.clone(), &mut visited, &mut share);
-            if visited.end(0) == rows.end {
-                break;
-            }
-            share.levels.push(rows.end);
-        }
-        Explored { visited, shares: vec![share] }
+/// Arranges the `seen` states in levels, each by the shortest run through such states, and checks them.
+pub(super) fn in_levels(common: &Common<'_>, expander: &mut Expander<'_>, seen: &Visited, generated: u64) -> Explored {
+    let mut visited = Visited::new(1, 0);
+    let mut share = Share::new(&common.conditions, visited.begin(0));
+    share.generated = generated;
+    if let Some(row) = expander.begin() {
+        visited.add(row);
     }
-
-    fn next_level(&mut self, level: usize, mut rows: Range<Place>, visited: &mut Visited, share: &mut Share) {
+    for level in 0.. {
+        let mut rows = share.levels[level]..visited.end(0);
         while let Some(place) = visited.next(rows.start, rows.end) {
-            self.expander.load(visited, place);
-            let seen = &self.seen;
-            let (_, quiescent) = self.expander.expand(&mut |_, row| {
+            expander.load(&visited, place);
+            let (_, quiescent) = expander.expand(&mut |_, row| {
                 if seen.find(row).is_some() {
                     visited.add(row);
                 }
             });
-            share.judge(&mut self.expander, &self.common.conditions.properties, level, place, quiescent);
-            share.watch(&mut self.expander, quiescent);
+            share.judge(expander, &common.conditions.properties, level, place, quiescent);
+            share.watch(expander, quiescent);
             rows.start = visited.behind(place);
         }
+        if visited.end(0) == rows.end {
+            break;
+        }
+        share.levels.push(rows.end);
     }
+    Explored { visited, shares: vec![share] }
 }

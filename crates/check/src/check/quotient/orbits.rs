@@ -53,7 +53,7 @@ fn validate<'a>(
     renames: &'a dyn Renames,
 ) -> Result<(), Unfinished> {
     // The other limits ask for an end now, or stop the threads at arbitrary states.
-    if !matches!(common.limit(), None | Some(Limit::Depth | Limit::Walks)) {
+    if !matches!(common.limit(), None | Some(Limit::Depth | Limit::Walks | Limit::Swarm)) {
         return Err(Unfinished::Limit);
     }
     if explored.shares.iter().any(|share| share.orbits.1 > STATES_MAX) {
