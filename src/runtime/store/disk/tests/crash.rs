@@ -125,12 +125,12 @@ fn a_long_entry_is_written_atomically() {
     assert!(lost > 5, "{lost}");
 }
 
-/// Small saves, which are checkpointed in bulk, a part of the log at a time.
+/// Small saves, which are checkpointed in bulk, a part of the log at a time. Larger ones would make the log grow.
 #[test]
 #[ignore = "slow; .ci/long runs it"]
 fn entries_not_yet_checkpointed_survive_a_crash_at_any_moment() {
     let of = |step: u8| -> Map {
-        (0..30).map(|key| (key, vec![step.saturating_sub((step + 30 - key) % 30); 4000])).collect()
+        (0..30).map(|key| (key, vec![step.saturating_sub((step + 30 - key) % 30); 400])).collect()
     };
     let mut random = Random::new(5);
     let lived_in = new_medium();
