@@ -71,7 +71,7 @@ Examples:
 A system is as expected if all its properties hold, or if the violation it declares is found first,
 at the declared number of steps. If its number of states is pinned, that must match too.
 A search that reaches a limit is incomplete: it proves nothing, and the exit code is 3. Random walks
-and swarms are always incomplete, but can find violations in systems too large to check exhaustively.")]
+and swarms are always incomplete, but can find bugs in systems too large to check exhaustively.")]
 pub struct Check {
     /// Algorithms, families, systems or topics [default: all]
     #[arg(value_name = "NAME[/SYSTEM]")]
