@@ -69,5 +69,5 @@ fn a_request_that_is_sent_to_two_servers_is_executed_once() {
         .history(|replies: &Replies| [ANN, ANN_AGAIN].iter().all(|ann| has_it(replies.get(ann))))
         .sometimes("Bob has it, and Ann knows that twice")
         .history(|replies: &Replies| replies.len() == 3 && has_it(replies.get(&BOB)));
-    check(&system).unique_states(3_293).verified();
+    check(&system).unique_states(2_838).verified();
 }

@@ -32,7 +32,7 @@ systems! {
     /// two processes over best-effort broadcast; one broadcasts twice; the state count is derived by hand
     reordering: verified(IN_ORDER, waits(causal::in_order(delivering(over(BestEffort::new(2), 2)))));
     /// three processes over eager broadcast; one broadcasts twice and any two may crash
-    two_messages: verified(533, waits(runs::two_messages(super::agreement(guarantees(over(Eager::new(3), 3))), 2)));
+    two_messages: verified(224, waits(runs::two_messages(super::agreement(guarantees(over(Eager::new(3), 3))), 2)));
     /// three processes over best-effort broadcast; one broadcasts twice, another once, and any two may crash: no
     /// message is held back in vain
     over_best_effort_with_crashes: verified(
@@ -41,7 +41,7 @@ systems! {
     /// any message may be duplicated at any time: duplicates are dropped
     message_duplication: verified(105, waits(three_messages(duplicating(guarantees(over(BestEffort::new(3), 3))))));
     /// over perfect links, with one lost message and one duplicate; either process may crash
-    over_perfect_links: verified(49_769, waits(over_lossy_links(guarantees(vec![over_links(2); 2]))));
+    over_perfect_links: verified(27_418, waits(over_lossy_links(guarantees(vec![over_links(2); 2]))));
     /// liveness: one of two processes broadcasts three times and the other once
     burst_liveness: verified(45, waits(runs::burst(guarantees(over(BestEffort::new(2), 2)))));
     /// the same payload is broadcast three times, and is delivered three times
@@ -49,7 +49,7 @@ systems! {
     /// without the FIFO layer: expects that a message overtakes another
     best_effort_not_fifo: violated(7, "FIFO order", 3, causal::in_order(super::system(vec![BestEffort::new(2); 2])));
     /// expects that a reply overtakes the original message, which only causal order prevents
-    not_causal: violated(128, "causal order", 4, three_messages(super::ordered_system(over(Eager::new(3), 3))));
+    not_causal: violated(88, "causal order", 4, three_messages(super::ordered_system(over(Eager::new(3), 3))));
     /// four processes broadcast six messages each, with duplication and three crashes
     soak: soak(waits(runs::soak_with_duplicates(super::agreement(guarantees(over(Eager::new(4), 4))), 3)));
     /// one of three processes may crash: the others eventually deliver every message

@@ -29,20 +29,20 @@ pub fn algorithm() -> Algorithm {
 systems! {
     /// three processes over best-effort broadcast; one broadcasts twice, another once, and any two may crash: validity
     /// holds without agreement below
-    over_best_effort: verified(2_361, three_messages(validity(ordered_system(best_effort(3)))).crash_stop(2));
+    over_best_effort: verified(1_618, three_messages(validity(ordered_system(best_effort(3)))).crash_stop(2));
     /// as `over_best_effort`, without crashes and with unlimited loss and duplication: causal order still holds
     loss_and_duplication: verified(177, three_messages(ordered_system(best_effort(3))).network(any_network()));
     /// three processes over eager broadcast; two broadcast, and any two may crash: agreement is preserved
-    over_eager_broadcast: verified(1_284, runs::two_senders(agreement(validity(ordered_system(eager(3)))), 2));
+    over_eager_broadcast: verified(513, runs::two_senders(agreement(validity(ordered_system(eager(3)))), 2));
     /// liveness: one of two processes broadcasts three times and the other once
     burst_liveness: verified(127, runs::burst(validity(ordered_system(best_effort(2)))));
     /// the same payload is broadcast three times, and is delivered three times
-    equal_payloads: verified(43, runs::repeated(best_effort(2)));
+    equal_payloads: verified(36, runs::repeated(best_effort(2)));
     /// each of three processes broadcasts: a history passes on messages that its sender learned from a history
-    three_senders: verified(738, three_senders(validity(ordered_system(best_effort(3)))));
+    three_senders: verified(564, three_senders(validity(ordered_system(best_effort(3)))));
     /// a sender crashes during a best-effort broadcast: expects that only one of the others delivers the message
     sender_crash_breaks_agreement: violated(
-        414, "agreement", 4, three_messages(agreement(ordered_system(best_effort(3)))).crash_stop(1),
+        383, "agreement", 4, three_messages(agreement(ordered_system(best_effort(3)))).crash_stop(1),
     );
     /// four processes broadcast six messages each, with duplication and three crashes
     soak: soak(runs::soak_with_duplicates(agreement(validity(ordered_system(eager(4)))), 3));

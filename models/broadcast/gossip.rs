@@ -28,8 +28,8 @@ const THREE: u64 = 2 + 2 * 8 + 1;
 
 /// The state count of `low_fanout_breaks_agreement` within five steps, one more than its counterexample: the initial
 /// state; the sender picks a target; the message is in flight to either, 2; the target picks, 2; its relay is in flight
-/// to the sender or to the third process, 4; the third picks, 2.
-const UP_TO_THE_THIRD: u64 = 1 + 1 + 2 + 2 + 4 + 2;
+/// to the sender or to the third process, 4; the sender has ignored it, 2; the third picks, 2.
+const UP_TO_THE_THIRD: u64 = 1 + 1 + 2 + 2 + 4 + 2 + 2;
 
 systems! {
     /// three processes with a fanout of one: the first receiver picks the third process half of the time
@@ -41,17 +41,17 @@ systems! {
         15_392, everyone_delivers(one_message(group(4, 2)).crash_stop(Faults::at_most(1).among(1..4)), (4, 9)),
     );
     /// three processes with a fanout of five, which amounts to eager broadcast; one may crash
-    full_fanout: verified(17_022, forgets(two_senders(guarantees(group(3, 5)).crash_stop(1))));
+    full_fanout: verified(68_689, forgets(two_senders(guarantees(group(3, 5)).crash_stop(1))));
     /// as `full_fanout`, on a network that loses one message
-    message_loss: verified(19_489, runs::one_loss(guarantees(group(3, 2))));
+    message_loss: verified(102_101, runs::one_loss(guarantees(group(3, 2))));
     /// a message is duplicated
     message_duplication: verified(
-        8_740, happens::duplications(one_message(group(4, 2)).network(Network::unordered().duplication(1)), 1),
+        28_588, happens::duplications(one_message(group(4, 2)).network(Network::unordered().duplication(1)), 1),
     );
     /// liveness: one of two processes broadcasts three times and the other once
     burst_liveness: verified(936, runs::burst(guarantees(group(2, 1))));
     /// the same payload is broadcast three times, and is delivered three times
-    equal_payloads: verified(105, invariant(runs::repeated(group(2, 1))));
+    equal_payloads: verified(186, invariant(runs::repeated(group(2, 1))));
     /// no process picks the third one: expects that it never receives the message
     low_fanout_breaks_agreement: violated(UP_TO_THE_THIRD, "agreement", 4, super::agreement(one_message(group(3, 1))));
     /// four processes with a fanout of two: expects that a process is missed with a probability above 1/10

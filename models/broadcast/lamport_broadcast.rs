@@ -33,7 +33,7 @@ systems! {
     causal_order: verified(463, clocks(four_messages(happens::replies(super::ordered_system(group(2))))));
     /// two processes over FIFO perfect links, with one lost message and one duplicate
     over_perfect_links: verified(
-        66_477, invariants(over_lossy_links(guarantees(vec![over_links(2); 2])), |state| &state.layer),
+        35_299, invariants(over_lossy_links(guarantees(vec![over_links(2); 2])), |state| &state.layer),
     );
     /// any one of three processes may crash: the delivered messages stay totally ordered
     crash_preserves_total_order: verified(

@@ -36,13 +36,13 @@ systems! {
     /// two processes broadcast in a synchronous system, before or after a leader is elected
     two_senders: verified(474, two_senders(in_step(in_total_order(group(2)))));
     /// arbitrary loss, duplication and reordering: total order and FIFO order hold
-    loss_and_duplication: verified(885, on_any_network(super::fifo_order(super::totally_ordered_system(group(2)))));
+    loss_and_duplication: verified(365, on_any_network(super::fifo_order(super::totally_ordered_system(group(2)))));
     /// the leader of three processes may crash: another process's broadcast is still delivered
     leader_crashes: verified(5_967, leader_stops(super::system(group(3))));
     /// a process restarts and delivers every message again
-    recovers: verified(1_899, recovers(in_line(group(2))));
+    recovers: verified(1_369, recovers(in_line(group(2))));
     /// a process restarts after log compaction, and learns how many messages it missed
-    restart_after_compaction: verified(2_509, recovers(misses(in_line(forgetting(2)))));
+    restart_after_compaction: verified(1_761, recovers(misses(in_line(forgetting(2)))));
     /// one of three processes intermittently loses its incoming messages while the others compact a message away
     lagging_follower_compaction: verified(18_731, away(misses(in_line(forgetting(3)))));
     /// the follower broadcasts before and after it restarts, on lossy links
@@ -56,7 +56,7 @@ systems! {
     /// as `two_senders`, checking causal order
     causal_order: verified(474, happens::replies(two_senders(in_step(invariants(super::ordered_system(group(2)))))));
     /// a process restarts: expects that it delivers a message twice
-    redelivered_after_restart: violated(186, "no duplication", 13, again(super::system(group(2))));
+    redelivered_after_restart: violated(173, "no duplication", 13, again(super::system(group(2))));
     /// one of two processes crashes, leaving no majority: expects that delivery stops
     quorum_loss_blocks_delivery: violated(
         739, "validity (liveness)", 4,

@@ -38,7 +38,7 @@ systems! {
     /// links reorder messages: every property except FIFO order holds, including total order
     reordering: verified(521, happens::overtaking(three_messages(super::in_total_order(group(3)))));
     /// over FIFO perfect links, with one lost message and one duplicate
-    over_perfect_links: verified(1_624_016, over_lossy_links(guarantees(vec![over_links(3); 3])));
+    over_perfect_links: verified(636_364, over_lossy_links(guarantees(vec![over_links(3); 3])));
     /// liveness: one of two processes broadcasts three times and the other once
     burst_liveness: verified(611, runs::burst(super::in_total_order(group(2))));
     /// the same payload is broadcast three times, and is delivered three times

@@ -35,7 +35,7 @@ systems! {
     crash: verified(337, three_proposals(centralized(system(group(3))).crash_stop(2)));
     /// three proposals, with duplication and reordering
     reordering_and_duplication: verified(
-        183,
+        295,
         three_proposals(centralized(terminating(group(3)))).network(Network::unordered().duplication(1)),
     );
     /// process 1 proposes twice, process 2 proposes and may crash, and the arbiter never proposes: every correct

@@ -39,7 +39,7 @@ systems! {
     /// updates arrive in any order, so a version does not identify them: the replicas still end with the sum
     reordering: verified(743, reordered());
     /// two processes exchange states with loss and duplication, and one restarts
-    state_based: verified(1_308, merging(&[&[1, -2], &[4]]).network(any_network()).crash_recovery(1));
+    state_based: verified(524, merging(&[&[1, -2], &[4]]).network(any_network()).crash_recovery(1));
     /// liveness: the author of an edit may crash, and the other two replicas converge
     crash_liveness: verified(
         138, converging(over_fair_links(merging(&[&[1], &[], &[]]))).crash_stop(Faults::at_most(1).among([0])),
@@ -51,7 +51,7 @@ systems! {
     /// three replicas add random amounts and exchange states, with all faults
     soak: soak(soaked());
     /// the decrements of one process reach their limit, and its next one is refused; another process still decrements
-    sum_limit: verified(609, sum_limit());
+    sum_limit: verified(207, sum_limit());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

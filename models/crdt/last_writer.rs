@@ -36,15 +36,15 @@ systems! {
     /// as `three_writers`, but one process also removes the key, and links are FIFO
     concurrent_remove: verified(3_918, broadcasting(&["a-", "b", "c"]).network(Network::fifo()));
     /// two processes exchange full states, with loss and duplication
-    full_state_exchange: verified(285, lossy(merging(&["a-", "b"])));
+    full_state_exchange: verified(107, lossy(merging(&["a-", "b"])));
     /// two processes over a log with snapshots; one restarts
     log_based_recovers: verified(
-        7_664, briefly(log_based(single_valued(logged(empty()), putting(&["a-", "b"])), letters)),
+        7_643, briefly(log_based(single_valued(logged(empty()), putting(&["a-", "b"])), letters)),
     );
     /// expects that one of two concurrent writes is lost
     concurrent_write_lost: violated(13, "no added element is lost", 3, lossless(broadcasting(&["a", "b"])));
     /// two processes write both keys, one of them again after a removal, and exchange full states
-    two_keys: verified(20_521, lossy(merging(&["a-c", "Bb"])));
+    two_keys: verified(2_665, lossy(merging(&["a-c", "Bb"])));
     /// two processes exchange full states over lossy links, and one restarts: the replicas eventually converge
     state_based_restarts: verified(5_562, eventually_identical(restarting(merging(&["a-", "B"])), |copy| copy));
     /// as `state_based_restarts`, but no process crashes
@@ -52,7 +52,7 @@ systems! {
     /// three replicas on a compacted log make random edits, with all faults
     soak: soak(runs::soak(log_based(single_valued(runs::three_logged(empty()), runs::random_puts()), letters)));
     /// three state-based replicas, of which two edit concurrently and one may restart
-    three_replicas_restart: verified(1_941, runs::recovering(three_replicas(&["a", "b"])));
+    three_replicas_restart: verified(928, runs::recovering(three_replicas(&["a", "b"])));
     /// the author of an edit may crash: the other two replicas converge
     crash_liveness: verified(139, eventually_identical(runs::crashing(three_replicas(&["a"])), |copy| copy));
     /// three replicas make random edits and exchange full states, with all faults

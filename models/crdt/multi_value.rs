@@ -28,14 +28,14 @@ systems! {
     three_writers: verified(4_146, broadcasting(&["a-", "b", "c"]));
     /// two processes over a log with snapshots; one restarts
     log_based_recovers: verified(
-        7_664, briefly(log_based(lossless(map(logged(empty()), putting(&["a-", "b"]))), letters)),
+        7_643, briefly(log_based(lossless(map(logged(empty()), putting(&["a-", "b"]))), letters)),
     );
     /// without causal order: expects that a value arrives after the write that replaced it, and survives
     reordering_revives_value: violated(
         45, "removed values stay removed", 5, map(unordered(3, empty()), putting(&["a", "b"])),
     );
     /// two processes write both keys, and one overwrites two concurrent values; they exchange full states
-    full_state_exchange: verified(13_271, lossy(merging(&["ac-", "Bb"])));
+    full_state_exchange: verified(1_309, lossy(merging(&["ac-", "Bb"])));
     /// two processes exchange full states over lossy links, and one restarts: the replicas eventually converge
     state_based_restarts: verified(3_498, eventually_identical(restarting(merging(&["a-", "B"])), |copy| copy));
     /// as `state_based_restarts`, but no process crashes
@@ -43,7 +43,7 @@ systems! {
     /// three replicas on a compacted log make random edits, with all faults
     soak: soak(runs::soak(log_based(lossless(map(runs::three_logged(empty()), runs::random_puts())), letters)));
     /// three state-based replicas, of which two edit concurrently and one may restart
-    three_replicas_restart: verified(1_941, runs::recovering(three_replicas(&["a", "b"])));
+    three_replicas_restart: verified(928, runs::recovering(three_replicas(&["a", "b"])));
     /// the author of an edit may crash: the other two replicas converge
     crash_liveness: verified(139, eventually_identical(runs::crashing(three_replicas(&["a"])), |copy| copy));
     /// three replicas make random edits and exchange full states, with all faults

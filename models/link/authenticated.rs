@@ -26,16 +26,16 @@ pub fn algorithm() -> Algorithm {
 systems! {
     /// a process sends to another process and to Eve, who intercepts both messages and injects her own
     replay_and_forgery: verified(
-        520, inserted(happens::everything_arrives(two_messages(reliable_delivery(system(sealed()))), 2)),
+        44, inserted(happens::everything_arrives(two_messages(reliable_delivery(system(sealed()))), 2)),
     );
     /// liveness: a process and Eve send to the same process, and Eve replays her message in the other's name
     impersonation_liveness: verified(512, two_senders());
     /// without sequence numbers: expects that a replayed message is delivered
-    no_sequence_allows_replay: violated(82, "no duplication", 5, two_messages(system(without_numbers())));
+    no_sequence_allows_replay: violated(54, "no duplication", 5, two_messages(system(without_numbers())));
     /// the sequence number is not authenticated: expects that a replay with another number is delivered
-    sequence_outside_mac_allows_replay: violated(186, "no duplication", 5, two_messages(system(numbered_below())));
+    sequence_outside_mac_allows_replay: violated(178, "no duplication", 5, two_messages(system(numbered_below())));
     /// without authentication codes: expects that a message with a forged sender or receiver is accepted
-    no_mac_allows_forgery: violated(51, "no creation", 4, two_messages(system(without_codes())));
+    no_mac_allows_forgery: violated(49, "no creation", 4, two_messages(system(without_codes())));
     /// three processes send six messages each, which an eavesdropper replays and alters
     soak: soak(inserted(super::all_sending(reliable_delivery(system(sealed())), 6)));
 }

@@ -22,20 +22,20 @@ pub fn algorithm() -> Algorithm {
 systems! {
     /// two messages and one loss: a message that arrives early is buffered
     message_loss: verified(
-        167, waits(two_messages(guarantees(pair()).network(Network::unordered().loss(1).copies(1)))),
+        137, waits(two_messages(guarantees(pair()).network(Network::unordered().loss(1).copies(1)))),
     );
     /// two messages in each direction, with unlimited loss and duplication
     loss_and_duplication: verified(324, waits(both_send(guarantees(pair()).network(any_links()))));
     /// three messages, at most two in flight
-    window_of_two: verified(1_233, waits(three_messages(guarantees([windowed(2), windowed(2)]))));
+    window_of_two: verified(837, waits(three_messages(guarantees([windowed(2), windowed(2)]))));
     /// the receiver restarts, and does not wait for messages that it already acknowledged
     receiver_recovers: verified(256, waits(recovering(Faults::at_most(1).among([1]))));
     /// any two restarts
-    two_restarts: verified(1_379, waits(recovering(Faults::at_most(2))));
+    two_restarts: verified(1_319, waits(recovering(Faults::at_most(2))));
     /// liveness: two messages over fair-loss links
     liveness: verified(111, eventually(waits(two_messages(guarantees(pair())))));
     /// four messages, and the sender restarts: buffered messages of its first incarnation are dropped
-    sender_recovers: verified(2_438, waits(sender_recovers()));
+    sender_recovers: verified(2_312, waits(sender_recovers()));
     /// two processes send to the third, which has a smaller window and buffers one message of each
     small_receive_window: verified(1_710, waits(narrow_receiver()));
     /// unordered links: expects that a message overtakes another

@@ -23,21 +23,21 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// one request; any message may be duplicated, and the duplicate may arrive after the connection opens
-    late_duplicate: verified(144, opened(asking(guarantees(network().duplication(1)), 0, 1), 1));
+    late_duplicate: verified(72, opened(asking(guarantees(network().duplication(1)), 0, 1), 1));
     /// two requests, which may be reordered, and one lost message
-    two_requests: verified(17_972, opened(asking(guarantees(network().loss(1)), 0, 2), 2));
+    two_requests: verified(10_291, opened(asking(guarantees(network().loss(1)), 0, 2), 2));
     /// each process connects to the other, which opens two connections
-    simultaneous_open: verified(6_352, opened(asking(asking(guarantees(network()), 0, 1), 1, 1), 2));
+    simultaneous_open: verified(2_716, opened(asking(asking(guarantees(network()), 0, 1), 1, 1), 2));
     /// two requests, and the initiator restarts
-    initiator_recovers: verified(62_166, opened(asking(recovering(0), 0, 2), 2));
+    initiator_recovers: verified(16_997, opened(asking(recovering(0), 0, 2), 2));
     /// one request, and the responder restarts
-    responder_recovers: verified(245, opened(asking(recovering(1), 0, 1), 1));
+    responder_recovers: verified(151, opened(asking(recovering(1), 0, 1), 1));
     /// liveness of `responder_recovers`
     liveness: verified(372, eventually(opened(asking(recovering(1), 0, 1), 1)));
     /// one process connects to both others, and one is asked by both others with the same number; no timer fires
-    three_processes: verified(5_420, opened(three_processes(), 3));
+    three_processes: verified(4_947, opened(three_processes(), 3));
     /// the responder crashes: expects that the initiator never finds out
-    half_open: violated(54, "no half-open connection", 5, not_alone(asking(recovering(1), 0, 1)));
+    half_open: violated(46, "no half-open connection", 5, not_alone(asking(recovering(1), 0, 1)));
     /// three processes open eight connections each, with restarts, loss and duplication
     soak: soak(soaked());
 }

@@ -1,6 +1,6 @@
 //! The systems of [`synod::register::abd_fast_reads`].
 
-use super::abd::invariants::{self, Replicated, holding, replicas};
+use super::abd::invariants::{self, Replicated, holding};
 use super::abd::properties::resumes;
 use super::properties::live;
 use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, TWO_WRITERS, doing, hurried, read_only};
@@ -28,26 +28,26 @@ pub fn algorithm() -> Algorithm {
         .known_as("ABD register with fast reads", &["fast-reads", "announcing"])
 }
 
-// `two_writes_two_reads` omits "a new read would be consistent", which would take most of its time.
+// `two_writes_two_reads` omits the invariants. They read the messages in flight, so no dead one could be dropped.
 systems! {
     /// three processes: one writes and the other two read
-    two_readers: verified(67_220, checked(doing(atomic(group(3)), TWO_READERS)));
+    two_readers: verified(473_875, checked(doing(atomic(group(3)), TWO_READERS)));
     /// one process writes twice, and another reads twice
-    two_writes_two_reads: verified(1_189_802, announcements(replicas(doing(atomic(group(3)), TWICE))));
+    two_writes_two_reads: verified(61_532, doing(atomic(group(3)), TWICE));
     /// two processes both write and read
-    two_writers: verified(1_138, checked(doing(atomic(shared(2)), TWO_WRITERS)));
+    two_writers: verified(1_207, checked(doing(atomic(shared(2)), TWO_WRITERS)));
     /// four processes, so that a write-back takes a round trip; one writes and one reads
-    four_processes: verified(30_242, checked(doing(atomic(group(4)), PAIR)));
+    four_processes: verified(59_131, checked(doing(atomic(group(4)), PAIR)));
     /// the reader restarts and reads again, with loss and duplication
     restarted_reader: verified(138_894, checked(restarted_reader(atomic(group(3)))));
     /// the writer reads its own writes, whose values decrease, and another process reads: all eventually complete
     decreasing_values: verified(473, checked(live(doing(atomic(group(2)), DESCENDING))));
     /// two of three processes write, so that a write may find that a later one is already announced
-    write_superseded: verified(89_047, checked(doing(atomic(shared(3)), &[&[Write(2)], &[Write(1)]])));
+    write_superseded: verified(177_036, checked(doing(atomic(shared(3)), &[&[Write(2)], &[Write(1)]])));
     /// the writer of two processes restarts twice, and writes and reads after each restart
     restarted_writer: verified(763, checked(resumes(restarted_writer(atomic(group(2))))));
     /// a request arrives while another is pending
-    overlapping_requests: verified(193, checked(hurried(atomic(group(3)))));
+    overlapping_requests: verified(277, checked(hurried(atomic(group(3)))));
     /// a process that is not the writer rejects a write, and a read while it is busy
     write_by_reader: verified(11, checked(read_only(atomic(group(2)), 1)));
     /// two of three processes crash: expects that an operation never completes
@@ -78,12 +78,8 @@ fn shared(n: usize) -> Vec<Process> {
 
 /// Adds all invariants: those of ABD, and that announcements are true.
 fn checked(system: System<Process, Atomic>) -> System<Process, Atomic> {
-    announcements(invariants::checked(system))
-}
-
-fn announcements(system: System<Process, Atomic>) -> System<Process, Atomic> {
     let quorums = Majority::new(system.process_count());
-    system.always("a write quorum stores every announced version").everything(move |view| {
+    invariants::checked(system).always("a write quorum stores every announced version").everything(move |view| {
         let sent = view.messages.iter().filter_map(|envelope| match envelope.message {
             Message::Complete(timestamp) => Some(timestamp),
             Message::Register(_) => None,

@@ -26,9 +26,9 @@ const POINTS: &str = "each linearization point is within its operation";
 
 systems! {
     /// two writes and two reads: a write takes effect when a majority holds it, and a read then or at its invocation
-    linearization_points: verified(80_173, operations(Abd::one_writer(Majority::new(3), Id::from(0))));
+    linearization_points: verified(207_613, operations(Abd::one_writer(Majority::new(3), Id::from(0))));
     /// the same points without the write-back: expects that a read returns a value before its write has taken effect
-    linearization_needs_write_back: violated(118, POINTS, 4, operations(Abd::regular(Majority::new(3), Id::from(0))));
+    linearization_needs_write_back: violated(120, POINTS, 4, operations(Abd::regular(Majority::new(3), Id::from(0))));
 }
 
 type Register = Abd<Value, Majority>;

@@ -40,7 +40,7 @@ systems! {
     /// one writer and one reader; the state count is derived by hand
     two_processes: verified(PAIR_STATES, doing(checked(2), PAIR));
     /// three processes: one writes twice, another reads twice, and any two may crash
-    crash: verified(795, stopping(doing(checked(3), TWICE), 2));
+    crash: verified(779, stopping(doing(checked(3), TWICE), 2));
     /// a request arrives while another is pending
     overlapping_requests: verified(8, hurried(checked(2)));
     /// the writer reads its own writes, and any two of three processes may crash: operations eventually complete
@@ -51,7 +51,7 @@ systems! {
     new_old_inversion: violated(55, "atomicity", 4, doing(atomic(group(3)), TWO_READERS));
     /// the writer falsely suspects the reader: expects that a read misses a completed write
     false_suspicion_stale_read: violated(
-        24, "regularity", 3,
+        23, "regularity", 3,
         doing(regular(vec![process(2, Oracle::erring([Id::from(1)])), process(2, Oracle::new())]), PAIR),
     );
     /// CAP: during a partition the writer gives up on the minority, which reads locally: expects a stale read

@@ -33,13 +33,13 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// four processes: one writes, one reads, and one is Byzantine
-    one_byzantine_of_four: verified(13_684, checked(with_a_liar(regular(group(4)), PAIR)));
+    one_byzantine_of_four: verified(14_100, checked(with_a_liar(regular(group(4)), PAIR)));
     /// two writes on FIFO links, so that the Byzantine process can replay an old version
     byzantine_replays_old_version: verified(
         90_207, checked(with_a_liar(regular(group(4)), &[&[Write(1), Write(2)], &[Read]]).network(Network::fifo())),
     );
     /// one process reads, and none writes
-    read_before_first_write: verified(62, checked(with_a_liar(regular(group(4)), &[&[], &[Read]])));
+    read_before_first_write: verified(63, checked(with_a_liar(regular(group(4)), &[&[], &[Read]])));
     /// three processes, none Byzantine; the reader restarts, with loss and duplication
     restarted_reader: verified(13_738, checked(restarted_reader(regular(group(3)))));
     /// the writer writes and reads beside a Byzantine process: both operations eventually complete
@@ -53,9 +53,9 @@ systems! {
     /// a process that is not the writer rejects a write, and a read while it is busy
     write_by_reader: verified(11, checked(read_only(regular(group(2)), 1)));
     /// the register is not atomic: expects that a read returns an older value than the previous read
-    new_old_inversion: violated(25_685, "atomicity", 10, with_a_liar(atomic(group(4)), &[&[Write(1)], &[Read, Read]]));
+    new_old_inversion: violated(13_670, "atomicity", 10, with_a_liar(atomic(group(4)), &[&[Write(1)], &[Read, Read]]));
     /// one of three processes is Byzantine: expects that it acknowledges a write and hides it from the reader
-    one_byzantine_of_three_hides_write: violated(347, "regularity", 5, with_a_liar(regular(group(3)), PAIR));
+    one_byzantine_of_three_hides_write: violated(248, "regularity", 5, with_a_liar(regular(group(3)), PAIR));
     /// a writer and two readers make random operations, and a fourth process is Byzantine, with duplication
     soak: soak(soaked());
     /// a writer and two readers make random operations, with restarts, loss and duplication; safety only

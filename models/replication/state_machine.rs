@@ -39,7 +39,7 @@ systems! {
     /// additions over an unordered reliable broadcast
     sums_over_reliable_broadcast: verified(1_828, two_commands(copies(sum, Eager::new(3))));
     /// list appends over Raft; a process restarts and rebuilds its replica in the same order
-    restarts: verified(1_271, restarts());
+    restarts: verified(1_106, restarts());
     /// a command is given twice, at a replica that is not empty at first; each output has its sender
     outputs_match_senders: verified(322, outputs());
     /// list appends in causal (or any weaker) order: expects that two replicas have the same elements in different

@@ -1,8 +1,8 @@
 //! Cross-checks the engine and [`System`] against stateright.
 //!
-//! On a [`System`], stateright's checkers must find the same states as the engine, which tests state storage. And
-//! stateright's `ActorModel` must find the same states as `System` wherever it can express the same model, which tests
-//! the semantics.
+//! On a [`System`], stateright's checkers must find the same states as the engine without reductions, which tests state
+//! storage. And stateright's `ActorModel` must find the same states as `System` wherever it can express the same model,
+//! which tests the semantics.
 
 use stateright::actor::{Actor, ActorModel, ActorModelState, Envelope, Id, Network as Carrier, Out};
 use stateright::{Checker, Expectation as Claim, Model};
@@ -16,7 +16,7 @@ use synod::event::{Emit, Event, Module};
 use synod::quorum::Majority;
 use synod::stack::Stack;
 use synod::step::{self, Change, Effects, Input};
-use synod::system::{Network, Observation, ObservationOf, Processes, Script, System, processes};
+use synod::system::{Limit, Network, Observation, ObservationOf, Processes, Script, System, processes};
 use synod_models::{Case, Expectation, Explorable, StaterightChecker, algorithms, share};
 
 /// Systems with more states take stateright too long.
@@ -40,14 +40,16 @@ fn systems() -> Vec<(String, Case)> {
             }
         }
     }
+    // A pinned count does not include the states with dead messages.
+    let options = Options { max_states: Some(STATES_MAX), ..Options::default() };
+    systems.retain(|(_, case)| case.system.check_every_state(&options).unwrap().limit.is_none());
     systems
 }
 
 /// Returns `true` if the search visits all states: the system is verified, or violates a liveness property, which is
-/// known only after a full search. Excludes systems with state reduction, which stateright does not apply.
+/// known only after a full search. Excludes systems with symmetry or a normal form, which stateright does not apply.
 fn is_explored_wholly(case: &Case) -> bool {
-    let reduces = |line: &String| line.contains("normal form") || line.contains("dead messages");
-    let in_normal_form = case.system.assumptions().iter().any(reduces);
+    let in_normal_form = case.system.assumptions().iter().any(|line| line.contains("normal form"));
     let in_classes = case.orbits.is_some();
     let of_whole_runs = |violated| {
         let mut properties = case.system.properties().into_iter();
@@ -62,7 +64,8 @@ fn is_explored_wholly(case: &Case) -> bool {
 }
 
 fn with_the_engine(case: &Case, threads: usize) -> (u64, u64) {
-    let report = case.check(&Options { threads: threads.try_into().ok(), ..Options::default() });
+    let options = Options { threads: threads.try_into().ok(), ..Options::default() };
+    let report = case.system.check_every_state(&options).unwrap();
     (report.unique, report.generated)
 }
 
@@ -70,7 +73,7 @@ fn with_the_engine(case: &Case, threads: usize) -> (u64, u64) {
 fn the_engine_counts_as_stateright_does_breadth_first() {
     for (name, case) in systems() {
         let counts = case.system.clone().counts_only().count_with_stateright(StaterightChecker::Bfs);
-        assert_eq!(counts.0, case.unique, "{name}");
+        assert!(counts.0 >= case.unique, "{name}");
         // The next test has one thread.
         for threads in [2, 4] {
             assert_eq!(with_the_engine(&case, threads), counts, "{name} with {threads} threads");
@@ -176,7 +179,8 @@ fn with_actor_model<A: Module + Clone>(actors: &[A], requests: &[(usize, A::Requ
 
 /// Returns the same counts for `System`, with a multiset of indications as its history.
 fn with_system<A: Module + Clone>(actors: &[A], requests: &[(usize, A::Request)], fifo: bool) -> (u64, u64) {
-    let network = if fifo { Network::fifo() } else { Network::unordered() };
+    // An `ActorModel` keeps an ignored message in an unordered network. So does a `System` in which it may be lost.
+    let network = if fifo { Network::fifo() } else { Network::unordered().loss(Limit::Unlimited) };
     let mut system = System::new(actors.to_vec()).network(network).observing(
         Vec::new(),
         |told: &mut Vec<(Id, A::Indication)>, seen: &ObservationOf<A>| {
@@ -189,7 +193,7 @@ fn with_system<A: Module + Clone>(actors: &[A], requests: &[(usize, A::Request)]
     for (process, request) in requests {
         system = system.script(*process, Script::at_any_time([request.clone()]));
     }
-    let report = check(&system).verified();
+    let report = check(&system.without_reduction()).verified();
     (report.unique, report.generated)
 }
 
@@ -238,7 +242,7 @@ fn actor_model_counts_uniform_broadcasts_alike() {
     // where they share a channel: 2 more states. There either broadcast goes on in one of the two orders, so there are
     // as many steps.
     both_count(&vec![Uniform::new(Majority::new(2)); 2], &requests, (16, 25), (18, 25));
-    // Three processes, unordered: each of the two broadcasts has 15 states, as in the system `uniform/no_faults`. FIFO,
+    // Three processes, unordered: each of the two broadcasts has 15 states, with its ignored copies in flight. FIFO,
     // every arriving message is consumed, so a state shows only what has arrived: as many states as for eager
     // broadcast, which relays at the same time.
     both_count(&vec![Uniform::new(Majority::new(3)); 3], &requests, (225, 571), (1_124, 3_765));

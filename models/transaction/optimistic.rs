@@ -26,11 +26,11 @@ systems! {
     /// two transactions that do not conflict: both commit
     disjoint_transactions: verified(100, progressing(checked(group(Optimistic::new()), disjoint())));
     /// each of two shards reads the other's key and writes its own
-    no_write_skew: verified(208, patient(Optimistic::new(), write_skew()));
+    no_write_skew: verified(160, patient(Optimistic::new(), write_skew()));
     /// both shards write a key if it is empty, and one then reads it; timestamp ordering
     no_lost_update: verified(152, patient(Optimistic::by_stamps(), lost_update()));
     /// one shard writes both keys and the other reads them, with loss, duplication and one restart
-    recovers: verified(2_655, recovering(checked(group(Optimistic::new()), torn_read())));
+    recovers: verified(1_561, recovering(checked(group(Optimistic::new()), torn_read())));
     /// two transactions read the same keys, and then a second one of each client: all commit
     read_only_transactions: verified(1_444, progressing(checked(group(Optimistic::new()), vec![vec![read(); 2]; 2])));
     /// five transactions use two keys on each shard, remove one, and fail an expectation
@@ -41,7 +41,7 @@ systems! {
     fair_loss_and_restart: verified(12_480, live(retrying(checked(group(Optimistic::new()), remote_then_local()))));
     /// as `no_write_skew`: expects that the two transactions abort each other
     conflict_aborts_both: violated(
-        207, "at least one transaction commits", 14,
+        159, "at least one transaction commits", 14,
         patient(Optimistic::new(), write_skew())
             .finally("at least one transaction commits")
             .history(|seen| seen.committed > 0),
@@ -53,7 +53,7 @@ systems! {
     /// a coordinator without a shard writes to two shards while another reads them, and one of the three processes
     /// restarts
     three_processes_restart: verified(
-        23_041, recovering(checked(vec![with_table(Optimistic::new()); 3], super::runs::remote_torn_read())),
+        12_248, recovering(checked(vec![with_table(Optimistic::new()); 3], super::runs::remote_torn_read())),
     );
     /// three processes submit random transactions to two shards, with restarts, loss and duplication
     soak: soak(soaked(with_table(Optimistic::new())));

@@ -221,8 +221,9 @@ pub fn collect_indications<R, I: Clone>(history: &mut impl Extend<I>, seen: &Obs
     }
 }
 
-/// Verifies a system in every search order, and asserts its counts. stateright's breadth-first checker must find the
-/// same counts, and each witness must be a shortest one. `generated` is the number of steps plus one.
+/// Verifies a system in every search order, and asserts its counts without reduction. stateright's breadth-first
+/// checker must find the same counts, and each witness must be a shortest one. The default search must find the same
+/// results. `generated` is the number of steps plus one.
 #[track_caller]
 pub fn counted<A: Module, H: Data>(system: &System<A, H>, unique: u64, generated: u64) -> Report {
     let stateright = with_stateright(system);
@@ -232,7 +233,10 @@ pub fn counted<A: Module, H: Data>(system: &System<A, H>, unique: u64, generated
         (unique, generated)
     );
     let last = system.properties().last().map_or(NO_PANIC, |property| property.name);
+    let reduced = found::in_every_order(last, last, |options| check(system).options(options).run());
+    let system = &system.clone().without_reduction();
     let found = found::in_every_order(last, last, |options| check(system).options(options).run());
+    assert_eq!(reduced.properties, found.properties);
     for property in found.properties.iter().filter(|property| property.kind == Kind::Sometimes) {
         assert_eq!(property.steps, shortest_witness(system, property.name, found.depth), "{}", property.name);
     }

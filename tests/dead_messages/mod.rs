@@ -1,5 +1,6 @@
 //! Dead messages: the reduced search against the full one, and the declarations that are refused.
 
+mod inferred;
 mod refused;
 mod sound;
 

@@ -73,6 +73,7 @@ fn conditions_must_not_read_the_messages_unless_dead_ones_are_hidden() {
 #[test]
 fn a_counterexample_must_not_depend_on_hidden_messages() {
     let system = Epochs::new(2, FIRST_WINS).system(1).dead_messages(|state, _| state.phase == 1).hide_dead_messages();
+    let system = system.network(Network::unordered().loss(Limit::Unlimited));
     let system = system.always("one stays").everything(|view| *view.history == 0 || view.messages.count() == 1);
     check(&system.clone().without_reduction()).verified();
     refused(&system, "\"one stays\" gives a different result without the dead messages", &["request", "deliver"]);

@@ -8,7 +8,7 @@ use synod::check::{Refused, Report, Verdict, Walks, check};
 use synod::random::Random;
 use synod::system::{Envelope, Faults, Limit, Network, Process, Spent, System};
 
-type Toy = System<Epochs, u8>;
+pub type Toy = System<Epochs, u8>;
 
 /// States without their messages.
 type Projections = BTreeSet<(Vec<Process<Epochs>>, u8, Spent)>;
@@ -31,13 +31,13 @@ fn search(system: Toy) -> Result<Found, Refused> {
     Ok((report, found.lock().unwrap().clone()))
 }
 
-fn table(random: &mut Random) -> Table {
+pub fn table(random: &mut Random) -> Table {
     let mut below = |bound| random.below(bound) as u8;
     [(); 3].map(|()| [(); 2].map(|()| (below(2) == 0).then(|| (below(3), Some(below(3)).filter(|kind| *kind < 2)))))
 }
 
 /// Returns a protocol in each environment in which dead messages can be dropped.
-fn environments(actor: &Epochs, askers: usize) -> Vec<Toy> {
+pub fn environments(actor: &Epochs, askers: usize) -> Vec<Toy> {
     let on = |network| actor.clone().system(askers).network(network);
     let retransmitting = |network| Epochs { retransmits: true, ..actor.clone() }.system(askers).network(network);
     let (perfect, lossy) = (Network::unordered, || Network::unordered().loss(Limit::Unlimited));
@@ -71,12 +71,13 @@ fn accepted_declarations_lose_nothing() {
         let actor = Epochs::new(2, table(random));
         let partitioned = actor.clone().system(2).network(Network::unordered().partition([0], [1]));
         for (environment, system) in environments(&actor, 2).into_iter().chain([partitioned]).enumerate() {
-            let (full, states) = search(system.clone()).unwrap();
+            let (full, states) = search(system.clone().without_reduction()).unwrap();
             let mut compare = |(report, found): Found| {
                 assert_eq!(verdicts(&report), verdicts(&full), "seed {seed}, environment {environment}");
                 assert!(found == states, "seed {seed}, environment {environment}");
                 reduced += usize::from(report.unique < full.unique);
             };
+            compare(search(system.clone()).unwrap());
             compare(search(system.clone().dead_messages(is_earlier)).unwrap());
             // This is sound only if the phase ignores the kind, and so does every phase that follows in the epoch.
             let (phase, kind) = (random.below(3) as u8, random.below(2) as u8);

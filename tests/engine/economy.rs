@@ -78,7 +78,8 @@ fn on_paxos_a_handler_runs_less_than_once_in_twenty_generated_states() {
             .always("agreement")
             .history(|decided: &Decided| decided.len() <= 1)
             .sometimes("decided")
-            .history(|decided: &Decided| !decided.is_empty());
+            .history(|decided: &Decided| !decided.is_empty())
+            .without_reduction();
         let report = check(&system).threads(threads).verified();
         assert!(report.handler_calls * 20 < report.generated, "{} calls: {report}", report.handler_calls);
         // `calls` also counts messages to self.
@@ -89,7 +90,8 @@ fn on_paxos_a_handler_runs_less_than_once_in_twenty_generated_states() {
 
 #[test]
 fn a_property_is_evaluated_once_per_value_of_what_it_reads() {
-    let system = || sample::ballots(sample::acceptors(), &[1], &[2], 1);
+    // A reduced search may start again.
+    let system = || sample::ballots(sample::acceptors(), &[1], &[2], 1).without_reduction();
     for threads in [1, 3] {
         let counts = <[Count; 4]>::default();
         let [histories, process_lists, networks, states] = &counts;
@@ -119,7 +121,7 @@ fn a_decided_property_is_not_evaluated_again() {
     let counter = count.counter();
     let system =
         sample::ballots(sample::acceptors(), &[1], &[2], 1).sometimes("anything").everything(move |_| counter());
-    check(&system).threads(1).verified();
+    check(&system.without_reduction()).threads(1).verified();
     assert_eq!(count.get(), 1);
 }
 

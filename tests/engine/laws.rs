@@ -37,7 +37,7 @@ fn states_are_distinguished_exactly() {
     for (name, system) in sample::of_every_kind() {
         let (states, _) = explore(&system);
         // The engine finds as many: neither hashing nor interning merges or splits any.
-        check(&system).unique_states(states.len() as u64).verified();
+        check(&system.clone().without_reduction()).unique_states(states.len() as u64).verified();
         // Unequal states differ in what is hashed, and equal ones do not.
         let mut records: Vec<_> = states.iter().map(record).collect();
         assert!(states.iter().zip(&records).all(|(state, of_it)| record(&state.clone()) == *of_it));

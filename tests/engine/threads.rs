@@ -35,7 +35,8 @@ fn systems_of_every_kind_have_the_same_states() {
             .everything(|_| false)
             .finally("at most four things are told")
             .history(|told: &Vec<u8>| told.len() <= 4);
-        let found = the_same(&system);
+        let found = the_same(&system.clone().without_reduction());
+        assert_eq!(the_same(&system).properties, found.properties, "{name}");
         assert_eq!((found.unique, found.generated), with_stateright(&system), "{name}");
         assert!(found.unique > 40, "{name} has only {} states", found.unique);
     }

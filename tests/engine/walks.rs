@@ -39,8 +39,15 @@ fn even_walks_that_see_everything_prove_nothing() {
     // Five steps per walk, plus the initial state. Every walk terminated.
     assert_eq!((report.generated, report.depth, report.threads), (16, 6, 1));
     assert!(report.quiescent);
-    let expected =
-        Walked { walks: walks(1, 3, 100), is_swarm: false, begun: 3, ended: 3, longest: 5, share: Some(1.0) };
+    let expected = Walked {
+        walks: walks(1, 3, 100),
+        is_swarm: false,
+        begun: 3,
+        ended: 3,
+        longest: 5,
+        has_dead_messages: false,
+        share: Some(1.0),
+    };
     assert_eq!(walked(&report), expected);
     // A reached `sometimes` is verified; all other properties are incomplete.
     assert_eq!((report.property("five").verdict, report.property("five").steps), (Verdict::Verified, Some(5)));
@@ -61,7 +68,15 @@ fn a_walk_stops_at_its_step_limit() {
     let system = line().sometimes("two").that(is_in(0, [1; 2])).sometimes("three").that(is_in(0, [1; 3]));
     let report = check(&system).unique_states(6).walk(walks(1, 4, 2));
     assert_eq!((report.unique, report.generated, report.depth), (3, 9, 3));
-    let expected = Walked { walks: walks(1, 4, 2), is_swarm: false, begun: 4, ended: 0, longest: 2, share: Some(0.5) };
+    let expected = Walked {
+        walks: walks(1, 4, 2),
+        is_swarm: false,
+        begun: 4,
+        ended: 0,
+        longest: 2,
+        has_dead_messages: false,
+        share: Some(0.5),
+    };
     assert_eq!(walked(&report), expected);
     assert_eq!(report.property("two").verdict, Verdict::Verified);
     assert_eq!(report.property("three").verdict, Verdict::Incomplete);
@@ -191,6 +206,7 @@ fn walks_use_symmetry_reduction() {
 #[test]
 fn walks_visit_only_reachable_states_in_every_kind_of_system() {
     for (name, system) in sample::of_every_kind() {
+        let system = system.without_reduction();
         let all = check(&system).verified();
         let report = check(&system).unique_states(all.unique).walk(walks(1, 3000, 40));
         let share = walked(&report).share.expect("it is known how many there are");

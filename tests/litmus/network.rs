@@ -47,8 +47,10 @@ fn loss() -> Vec<Case> {
             3,
         )
         .violated("one of them", 0),
-        // In flight or not, arrived or not. Steps: send; send (the surplus is lost) and deliver; send; send.
-        case("fair loss brings what is repeated", repeated(Network::unordered().fair_loss()), 4, 6).holds("arrives"),
+        // Not sent; in flight; arrived, and dead since. Steps: send; send (the surplus is lost) and deliver; send.
+        case("fair loss brings what is repeated", repeated(Network::unordered().fair_loss()), 3, 5)
+            .reduced()
+            .holds("arrives"),
         // The message is sent, and no required step delivers it. Finishing that level adds the delivery.
         case("loss need not be fair", repeated(Network::unordered().loss(Limit::Unlimited)), 3, 4)
             .violated("arrives", 1),

@@ -23,9 +23,9 @@ fn keeps(id: usize, messages: &[u8]) -> Predicate<Linked<Toy>, ()> {
 #[test]
 fn a_lost_message_is_retransmitted() {
     // Process 0 waits for an acknowledgement (w) or has it (a); process 1 has the message (1) or not (0); and in flight
-    // are the message (m), an acknowledgement (k), both, or none. An acknowledgement that comes again changes nothing.
-    // Nothing lost:  w0 m, w1 k, w1 mk, a1, a1 m, a1 k. Steps: 3 (the timer too, without effect), 3, 5, 0, 2, 1.
-    // One lost: these, w0, w1, w1 m. Steps: 2, 2, 3, 0, 1, 0, and 1, 1, 2.
+    // are the message (m), an acknowledgement (k), both, or none. An acknowledgement that comes again is only consumed.
+    // Nothing lost:  w0 m, w1 k, w1 mk, a1, a1 m, a1 k. Steps: 3 (the timer too, without effect), 3, 5, 0, 2, 2.
+    // One lost: these, w0, w1, w1 m. Steps: 2, 2, 3, 0, 1, 1, and 1, 1, 2.
     let system = over_links([Toy::sending([(1, 7)]), Toy::keeping()])
         .network(Network::unordered().loss(1).copies(1))
         .sometimes("the message is lost")
@@ -37,7 +37,7 @@ fn a_lost_message_is_retransmitted() {
         .that(keeps(1, &[7]))
         .finally("and nobody waits")
         .processes(|p| p.iter().all(|(_, process)| process.timers.is_empty()));
-    counted(&system, 6 + 9, 1 + 14 + 12);
+    counted(&system, 6 + 9, 1 + 15 + 13);
 }
 
 #[test]

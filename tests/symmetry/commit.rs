@@ -26,7 +26,7 @@ fn two_phase_commit_with_more_managers_matches_other_checkers() {
     // specification.
     for (managers, classes, states) in [(5, 314, 8_832), (7, 920, 296_448), (9, 2_232, 10_340_352)] {
         for threads in [1, 2, 4] {
-            let system = commit(managers).interchangeable(0..managers);
+            let system = commit(managers).without_reduction().interchangeable(0..managers);
             let report = check(&system).threads(threads).unique_states(classes).verified();
             assert_eq!((report.interchangeable, report.orbits), (managers, Some(states)));
         }

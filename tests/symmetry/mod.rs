@@ -37,9 +37,16 @@ fn agrees<A: Renameable, H: Data + Rename>(
     reduced: &dyn Fn(System<A, H>) -> System<A, H>,
 ) {
     let (states, classes) = brute_force(system, groups, usize::MAX).expect("there is no bound");
-    let plain = check(system).unique_states(states as u64).run();
+    let whole = system.clone().without_reduction();
+    let plain = check(&whole).unique_states(states as u64).run();
+    // With dead messages dropped, the classes represent the states of the search without symmetry.
+    let report = check(&reduced(system.clone())).run();
+    assert_eq!(report.orbits, Some(check(system).run().unique.into()), "{report}");
+    for (reduced, plain) in report.properties.iter().zip(&plain.properties) {
+        assert_eq!((reduced.verdict, reduced.steps), (plain.verdict, plain.steps), "{report}");
+    }
     for threads in [1, 2, 4] {
-        let report = check(&reduced(system.clone())).threads(threads).unique_states(classes as u64).run();
+        let report = check(&reduced(whole.clone())).threads(threads).unique_states(classes as u64).run();
         assert_eq!(report.unique, classes as u64, "{report}");
         assert_eq!(report.orbits, Some(states as u128), "{report}");
         assert_eq!((report.verdict, report.depth, report.quiescent), (plain.verdict, plain.depth, plain.quiescent));

@@ -129,14 +129,14 @@ fn normalized_messages_keep_the_semantics_of_their_network() {
         })
     };
     for (network, plain, forms) in [
-        // The first state; one for each that may arrive first.
-        (Network::unordered(), 4, 2),
+        // Any subset of the messages is in flight; in the normal form, any number of them.
+        (Network::unordered(), 8, 4),
         // Nothing is consumed.
         (Network::unordered().duplication(Limit::Unlimited), 2, 2),
         // All are consumed, one after the other.
         (Network::fifo(), 4, 4),
     ] {
-        let system = told().network(network);
+        let system = told().network(network).without_reduction();
         assert_eq!((check(&system).run().unique, check(&unread(system)).run().unique), (plain, forms));
     }
 }

@@ -37,13 +37,13 @@ fn a_choice_replaces_an_earlier_one_with_the_same_key() {
 #[test]
 fn an_empty_choice_cancels_the_pending_one() {
     counted(&System::new([choosing(&[("one", &[1, 2]), ("one", &[])])]).always("none").that(is_in(0, [])), 1, 1);
-    // By a message: pending {7}: 0, 1, or it arrives; withdrawn; 0 {7} and 1 {7}, where it changes nothing and stays.
+    // By a message: pending {7}: 0, 1, or it arrives; withdrawn; 0 {7} and 1 {7}, where it is ignored; 0; 1.
     let process = choosing(&[("coin", &[0, 1])]).on_message(|it, _, _| it.out.remove_random("coin"));
     let system = System::new([process, Toy::sending([(0, 7)])]).sometimes("withdrawn").processes(|p| {
         let process = p.get(Id::from(0));
         process.choices.is_empty() && process.state() == Some(&vec![])
     });
-    counted(&system, 4, 4);
+    counted(&system, 6, 6);
 }
 
 #[test]

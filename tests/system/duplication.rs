@@ -17,14 +17,14 @@ fn a_budget_of_duplications_is_spent_in_steps() {
 }
 
 #[test]
-fn a_duplicate_that_is_ignored_stays() {
-    // [] {7}; [7]; [7] {7}, where nothing can happen any more. A receiver that ignores it from the beginning makes no
-    // step, and no duplicate of what it ignores.
+fn a_duplicate_that_is_ignored_is_consumed() {
+    // [] {7}; [7]; [7] {7}, and [7] after the duplicate. A receiver that ignores it from the beginning only consumes
+    // it, and makes no duplicate.
     let network = Network::unordered().duplication(1);
     let sender = || Toy::sending([(1, 7)]);
     let system = System::new([sender(), Toy::keeping_each_once()]).network(network.clone());
-    counted(&system.sometimes("received").that(is_in(1, [7])).finally("received in the end").that(is_in(1, [7])), 3, 3);
-    counted(&System::new([sender(), Toy::new()]).network(network), 1, 1);
+    counted(&system.sometimes("received").that(is_in(1, [7])).finally("received in the end").that(is_in(1, [7])), 4, 4);
+    counted(&System::new([sender(), Toy::new()]).network(network), 2, 2);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Ignored deliveries: the state is equal by value, and there is no output.
 
 use std::time::Duration;
-use synod::system::{Network, System, Timing};
+use synod::system::{Limit, Network, System, Timing};
 use synod_tests::{Toy, counted, is_in};
 
 /// Process 0 sends 1 and then 2; process 1 ignores the 1. (A toy writes its state back even then.)
@@ -15,10 +15,19 @@ fn one_is_ignored() -> System<Toy> {
 }
 
 #[test]
-fn an_ignored_message_stays_in_an_unordered_network() {
-    // [] {1, 2}; [2] {1}. The 1 stays in flight, but the last state is still quiescent.
+fn an_ignored_message_is_consumed_on_an_unordered_network() {
+    // [] {1, 2}; [] {2}; [2] {1}, which is already quiescent; [2]. Steps: 2 + 1 + 1.
+    let system = one_is_ignored().sometimes("it went").messages(|m| m.iter().all(|envelope| envelope.message != 1));
+    counted(&system.finally("the other arrives").that(is_in(1, [2])), 4, 5);
+}
+
+#[test]
+fn an_ignored_message_stays_where_it_may_be_duplicated_or_stands_for_a_lost_one() {
+    // [] {1, 2}; [2] {1}. On a set, the 2 stays as well, and its receiver would keep it again.
     let system = one_is_ignored().always("it stays").messages(|m| m.iter().any(|envelope| envelope.message == 1));
-    counted(&system.finally("the other arrives").that(is_in(1, [2])), 2, 2);
+    counted(&system.clone().network(Network::unordered().loss(Limit::Unlimited)), 2, 2);
+    let system = system.network(Network::unordered().duplication(Limit::Unlimited));
+    counted(&system.explore_while("once").processes(|p| p.states().all(|(_, kept)| kept.len() <= 1)), 2, 2);
 }
 
 #[test]

@@ -81,7 +81,7 @@ fn surplus_copies_are_lost() {
 fn a_cap_on_copies_keeps_retransmission_finite() {
     // Process 0 retransmits whenever its timer fires, forever. The message is in flight or not, and received or not.
     // Not received: the timer (1 step); while in flight, the delivery and a no-op timeout (2).
-    // Received: the timer (1); while in flight, only a no-op timeout, because the message is ignored (1).
+    // Received: the timer (1); while in flight, a no-op timeout and the ignored delivery (2).
     let sender = Toy::periodic(|it| it.send(1, 7));
     let system = System::new([sender, Toy::keeping_each_once()])
         .network(Network::unordered().copies(1))
@@ -91,5 +91,5 @@ fn a_cap_on_copies_keeps_retransmission_finite() {
         .that(is_in(1, [7]))
         .finally("received in the end")
         .that(is_in(1, [7]));
-    counted(&system, 4, 6);
+    counted(&system, 4, 7);
 }

@@ -36,7 +36,7 @@ fn no_op_steps_do_not_prevent_quiescence() {
 
 #[test]
 fn every_quiescent_state_counts() {
-    // Either message may be the first; the receiver takes one and then ignores the other.
+    // Either message may be the first; the receiver takes one and then ignores the other, which consumes it.
     let system = || {
         System::new([
             Toy::sending([(1, 1), (1, 2)]),
@@ -47,11 +47,11 @@ fn every_quiescent_state_counts() {
             }),
         ])
     };
-    counted(&system().sometimes("2").that(is_in(1, [2])).sometimes("1").that(is_in(1, [1])), 3, 3);
+    counted(&system().sometimes("2").that(is_in(1, [2])).sometimes("1").that(is_in(1, [1])), 5, 5);
     check(&system().finally("1").that(is_in(1, [1]))).violates("1", 1);
     check(&system().finally("2").that(is_in(1, [2]))).violates("2", 1);
     // The property need not hold in intermediate states.
-    counted(&system().finally("one").processes(|p| p.states().map(|(_, kept)| kept.len()).sum::<usize>() == 1), 3, 3);
+    counted(&system().finally("one").processes(|p| p.states().map(|(_, kept)| kept.len()).sum::<usize>() == 1), 5, 5);
 }
 
 #[test]

@@ -33,7 +33,7 @@ fn rearming_a_timer_replaces_it() {
 #[test]
 fn a_timer_can_be_cancelled() {
     // The message cancels the timer. Armed {7}: it arrives, the timer fires; cancelled; fired {7}, where the message
-    // changes nothing and stays.
+    // changes nothing; fired.
     let timed = Toy::with_timers([(1, 1..1)]).on_message(|it, _, _| it.out.cancel_timer(1));
     let system = System::new([timed, Toy::sending([(0, 7)])])
         .sometimes("cancelled")
@@ -43,7 +43,7 @@ fn a_timer_can_be_cancelled() {
         })
         .sometimes("fired")
         .that(is_in(0, [1]));
-    counted(&system, 3, 3);
+    counted(&system, 4, 4);
 }
 
 /// Arms its timer again whenever it fires.

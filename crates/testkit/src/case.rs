@@ -168,6 +168,7 @@ impl Case {
         let mut report = self.system.check_at_random(&self.tracing(options), walks)?;
         if let Some(walked) = &mut report.walked
             && self.expects == Expectation::Verified
+            && !walked.has_dead_messages
             && let Some(all) = self.states().filter(|all| report.unique <= *all)
         {
             walked.share = Some(report.unique as f64 / all as f64);

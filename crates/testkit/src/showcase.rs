@@ -15,14 +15,14 @@ const STATES_MAX: u64 = 25_000;
 /// with at least three processes. Without such a system, it relaxes the last condition first.
 pub fn of(algorithm: &Algorithm) -> Option<&Case> {
     algorithm.systems.iter().rev().max_by_key(|case| {
-        let is_small = unreduced_states(case).is_some_and(|states| states <= STATES_MAX);
+        let is_small = states_without_symmetry(case).is_some_and(|states| states <= STATES_MAX);
         let is_verified = case.expects == Expectation::Verified;
         (case.system.is_showcase, !case.slow, is_verified, is_small, case.system.process_count().min(3))
     })
 }
 
-/// Returns the number of states that stateright finds, if it is known.
-pub fn unreduced_states(case: &Case) -> Option<u64> {
+/// Returns the number of states without symmetry, if no other reduction is declared. stateright finds at least as many.
+fn states_without_symmetry(case: &Case) -> Option<u64> {
     let is_reduced = case.system.assumptions() != case.system.without_reduction().assumptions();
     let drops_messages = case.system.assumptions().iter().any(|line| line.contains("dead messages"));
     case.orbits.or(case.states().filter(|_| !is_reduced)).filter(|_| !drops_messages)

@@ -81,10 +81,10 @@ systems! {
     restart_between_jobs: verified(6_602,
         draining(succeeding(2, restarting(0, Setup { jobs: 2, ..Setup::alone(0, 1) }.system()))));
     /// the coordinator restarts with two workers; safety only
-    restart_with_two_workers: verified(9_340,
+    restart_with_two_workers: verified(4_805,
         succeeding(1, Setup::new(1, 2).system()).network(any_network()).crash_recovery(Faults::at_most(1).among([0])));
     /// backups, a false suspicion and a crash in one run, which together can end four attempts; safety only
-    backups_suspicion_and_crash: verified(52_964, crashing(succeeding(1,
+    backups_suspicion_and_crash: verified(52_508, crashing(succeeding(1,
         Setup { suspicions: 1, ..Setup::new(1, 1) }.with_backups().with_extra_attempts(2).system()))).slow();
     /// backups and a crash, with two splits and two partitions
     backups_and_crash: verified(65_612,

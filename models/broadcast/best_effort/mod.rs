@@ -59,7 +59,7 @@ systems! {
     /// no crashes: agreement holds
     no_faults: verified(FAULTLESS, runs::faultless(super::agreement(among(3))));
     /// over perfect links, with one lost message, one duplicate and one crash
-    over_perfect_links: verified(748, runs::over_links(guarantees(runs::linked(group(3)))));
+    over_perfect_links: verified(604, runs::over_links(guarantees(runs::linked(group(3)))));
     /// liveness of `two_senders`: every broadcast of a correct process is eventually delivered
     liveness: verified(307, guarantees_eventually(runs::eventually(super::system(group(3)), 2)));
     /// perfect links over fair-loss links: a message is eventually delivered

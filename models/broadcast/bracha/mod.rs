@@ -26,9 +26,9 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// the sender among four processes is Byzantine, and sends any message with either of two payloads
-    byzantine_sender: verified(1_192_504, byzantine(system(4, 1), 0, |_, _| true).network(any_network())).slow();
+    byzantine_sender: verified(1_192_492, byzantine(system(4, 1), 0, |_, _| true).network(any_network())).slow();
     /// the Byzantine sender tells one process a different payload than the other two
-    equivocation: verified(14_747, byzantine(system(4, 1), 0, SPLIT).network(any_network()));
+    equivocation: verified(14_746, byzantine(system(4, 1), 0, SPLIT).network(any_network()));
     /// liveness of `equivocation`: if one correct process delivers, all do
     totality: verified(18_737, live(byzantine(system(4, 1), 0, SPLIT)));
     /// liveness: the sender is correct, and a Byzantine process sends any message with another payload
@@ -36,7 +36,7 @@ systems! {
     /// one of two correct processes broadcasts twice, and the second broadcast may complete first
     two_broadcasts: verified(183, two_broadcasts());
     /// three processes with the thresholds for f = 0: expects that a Byzantine sender splits the other two
-    three_processes_disagree: violated(41, "consistency", 3, byzantine(system(3, 0), 0, SPLIT));
+    three_processes_disagree: violated(33, "consistency", 3, byzantine(system(3, 0), 0, SPLIT));
     /// three processes with the thresholds for f = 1: expects that a silent process blocks the other two
     three_processes_block: violated(7, "validity (liveness)", 4, validity(correct_sender(3)));
     /// seven processes, of which three broadcast twice, one is Byzantine and one crashes, with duplication

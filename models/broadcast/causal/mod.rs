@@ -39,10 +39,9 @@ type Over<B> = Stack<Causal<Payload>, B>;
 
 /// The state count of [`runs::pair`]. It equals that of eager broadcast, because a single message is never held back.
 ///
-/// Before p0 broadcasts, each process may have crashed: 2·2. Afterwards, if p0 has crashed, p0 has delivered its
-/// message or not, and p1 is up or crashed, with or without the message: 2·4. If p0 is up, p1 has one more state,
-/// because it may have relayed the message before crashing without delivering it: 5.
-const PAIR: u64 = 2 * 2 + 2 * 4 + 5;
+/// Before p0 broadcasts, each process may have crashed: 2·2. Afterwards p0 is up, or crashed before or after delivering
+/// its message, and p1 is up or crashed, with or without the message: 3·4.
+const PAIR: u64 = 2 * 2 + 3 * 4;
 
 /// The state count of [`in_order`]: p0 has not broadcast; has broadcast once, and p1 has received it or not; or twice,
 /// and p1 has received any subset.
@@ -58,25 +57,25 @@ systems! {
     /// two processes and two reorderable messages over best-effort broadcast; the state count is derived by hand
     reordering: verified(IN_ORDER, happening::waits(in_order(best_effort(2))));
     /// three processes over eager broadcast; two broadcast and any two may crash; one message may depend on the other
-    dependent_messages: verified(1_138, happening::releases(happening::waits(reply(eager(3), 2))));
+    dependent_messages: verified(456, happening::releases(happening::waits(reply(eager(3), 2))));
     /// as `dependent_messages`, but one process broadcasts twice
     two_messages: verified(
-        533, happening::releases(happening::waits(runs::two_messages(super::fifo_order(eager(3)), 2))),
+        224, happening::releases(happening::waits(runs::two_messages(super::fifo_order(eager(3)), 2))),
     );
     /// as `dependent_messages`, but one process broadcasts twice and another once
-    three_messages: verified(10_090, happening::waits(three_messages(eager(3), 2)));
+    three_messages: verified(2_409, happening::waits(three_messages(eager(3), 2)));
     /// as `dependent_messages`, but all three processes broadcast
-    three_senders: verified(22_576, happening::waits(stopping(three_senders(eager(3)))));
+    three_senders: verified(4_541, happening::waits(stopping(three_senders(eager(3)))));
     /// over uniform broadcast; two of three processes broadcast and one crashes: uniform agreement holds
-    over_uniform_broadcast: verified(2_091, happening::waits(happens::who_delivered_stops(reply(uniform(3), 1))));
+    over_uniform_broadcast: verified(586, happening::waits(happens::who_delivered_stops(reply(uniform(3), 1))));
     /// as `over_uniform_broadcast`, but a process broadcasts again before delivering its own message
-    over_uniform_three_messages: verified(43_040, happening::waits(three_messages(uniform(3), 1)));
+    over_uniform_three_messages: verified(5_933, happening::waits(three_messages(uniform(3), 1)));
     /// over best-effort broadcast, without crashes
     over_best_effort: verified(431, happening::waits(three_senders(best_effort(3))));
     /// over best-effort broadcast, with duplicates, which are dropped
-    message_duplication: verified(509, happening::comes_again(duplicating(best_effort(3))));
+    message_duplication: verified(431, happening::comes_again(duplicating(best_effort(3))));
     /// over eager broadcast and perfect links, with loss and duplication
-    over_perfect_links: verified(49_769, happening::waits(over_lossy_links(guarantees(vec![over_links(2); 2]))));
+    over_perfect_links: verified(27_418, happening::waits(over_lossy_links(guarantees(vec![over_links(2); 2]))));
     /// liveness: one of two processes broadcasts three times and the other once
     burst_liveness: verified(79, happening::waits(runs::burst(best_effort(2))));
     /// the same payload is broadcast three times, and is delivered three times
@@ -84,7 +83,7 @@ systems! {
     /// four processes over best-effort broadcast, of which three broadcast: messages of two senders wait for a third
     four_processes: verified(3_459, happening::waits(three_senders(best_effort(4))));
     /// the textbook run without the causal layer: expects that a reply overtakes the original message
-    eager_broadcast_not_causal: violated(579, "causal order", 4, reply(without(Eager::new(3), 3), 2));
+    eager_broadcast_not_causal: violated(339, "causal order", 4, reply(without(Eager::new(3), 3), 2));
     /// as `eager_broadcast_not_causal`, on FIFO channels: FIFO channels do not provide causal order
     fifo_channels_not_causal: violated(34, "causal order", 4, on_fifo(without(BestEffort::new(3), 3)));
     /// the sender crashes, over best-effort broadcast: expects that a message is held back forever, violating validity

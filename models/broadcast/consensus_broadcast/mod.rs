@@ -35,15 +35,15 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes over `arbiter`; the two that are not the arbiter broadcast, and one of them may crash
-    two_senders: verified(16_206, senders(guarantees(group(3)), [1, 2]).crash_stop(Faults::at_most(1).among([1])));
+    two_senders: verified(866, senders(guarantees(group(3)), [1, 2]).crash_stop(Faults::at_most(1).among([1])));
     /// one of two processes broadcasts three times: a round may decide several messages
-    batches: verified(422, three_messages(guarantees(group(2))));
+    batches: verified(175, three_messages(guarantees(group(2))));
     /// as `batches`, on FIFO links, where the underlying broadcast preserves order too
     fifo_channels: verified(58, three_messages(fifo_order(guarantees(group(2)))).network(Network::fifo()));
     /// as `fifo_channels`, with at most one message per round
     small_batches: verified(58, small_batches());
     /// two processes that report their progress after each round
-    garbage_collection: verified(762, forgetting());
+    garbage_collection: verified(342, forgetting());
     /// two processes over Paxos; both broadcast, and neither times out
     over_paxos: verified(115, senders(guarantees(vec![process(2); 2]), [0, 1]).network(Network::fifo()).firings(0));
     /// liveness: one of two processes broadcasts three times and the other once; they report after every third round
@@ -53,12 +53,12 @@ systems! {
     /// liveness over Paxos in a synchronous system: both processes broadcast, and a message may be lost
     over_paxos_message_loss: verified(862, lossy_paxos());
     /// the same payload is broadcast three times, and is delivered three times
-    equal_payloads: verified(769, invariants(runs::repeated(group(2))));
+    equal_payloads: verified(261, invariants(runs::repeated(group(2))));
     /// the underlying broadcast reorders: expects that a message is decided before an earlier one from the same sender
-    not_fifo: violated(24, "FIFO order", 3, three_messages(fifo_order(guarantees(group(2)))));
+    not_fifo: violated(21, "FIFO order", 3, three_messages(fifo_order(guarantees(group(2)))));
     /// the arbiter crashes, so consensus does not terminate: expects that nothing is delivered
     stalled_consensus_blocks_delivery: violated(
-        42, "validity", 2, senders(guarantees(group(2)), [0, 1]).crash_stop(Faults::at_most(1).among([0])),
+        34, "validity", 2, senders(guarantees(group(2)), [0, 1]).crash_stop(Faults::at_most(1).among([0])),
     );
     /// over Paxos, one of three processes may crash: the others still deliver
     crash_liveness: verified(5_609, crashing_paxos());

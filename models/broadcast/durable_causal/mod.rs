@@ -36,20 +36,20 @@ systems! {
     /// one of two processes broadcasts, and no timer fires; the state count is derived by hand
     two_processes: verified(PAIR, sending(group(2, NEVER), &[&[1]]).firings(0));
     /// two of three processes broadcast, one of them twice, and messages are reordered
-    dependent_messages: verified(33_744, sending(group(3, NEVER), &[&[1, 3], &[2]]).firings(0));
+    dependent_messages: verified(15_074, sending(group(3, NEVER), &[&[1, 3], &[2]]).firings(0));
     /// one of three processes broadcasts and may crash, on lossy links: the others get the update from each other
     relay_after_sender_crash: verified(
-        28_784, sending(group(3, NEVER), &[&[1]]).network(fair_links()).crash_stop(Faults::at_most(1).among([0])),
+        3_522, sending(group(3, NEVER), &[&[1]]).network(fair_links()).crash_stop(Faults::at_most(1).among([0])),
     );
     /// one of two processes broadcasts twice, with loss and duplication; either may restart
-    recovers: verified(27_494, agreeing(recovering(group(2, NEVER), &[&[1, 2]])));
+    recovers: verified(27_431, agreeing(recovering(group(2, NEVER), &[&[1, 2]])));
     /// two of three processes broadcast, any one may restart, and no timer fires
     three_processes: verified(707, recovering(group(3, NEVER), &[&[1], &[2]]).firings(0));
     /// as `recovers`, with a snapshot after each update: a process two updates behind receives a snapshot in chunks
-    snapshot_catch_up: verified(328_035, snapshots());
+    snapshot_catch_up: verified(327_922, snapshots());
     /// one of two processes broadcasts twice, with loss and duplication; a message holds one update, so probes are
     /// answered with offers
-    one_update_per_message: verified(3_352, offers());
+    one_update_per_message: verified(229, offers());
     /// liveness with offers: one of two processes broadcasts twice over fair-loss links, and either may restart
     liveness: verified(3_533, eventually());
     /// liveness: a process broadcasts three times and takes snapshots with large parts, and three messages may be lost
@@ -66,7 +66,7 @@ systems! {
     log_compaction: verified(4_445, discards());
     /// the sender crashes permanently: expects that a message it delivered reaches no other process
     no_uniform_agreement: violated(
-        89, "uniform agreement", 3,
+        24, "uniform agreement", 2,
         uniform_agreement(sending(group(2, NEVER), &[&[1]])).network(fair_links()).crash_stop(1),
     );
     /// four processes with different snapshot periods and message sizes broadcast six updates each, with all faults

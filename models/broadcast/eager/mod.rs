@@ -26,15 +26,13 @@ pub fn algorithm() -> Algorithm {
 /// The state count of [`runs::pair`].
 ///
 /// Before p0 broadcasts, each process may have crashed: 2·2. Afterwards p0 is up, or crashed before or after delivering
-/// its message. If it has crashed, p1 is up with the message in flight or delivered, or crashed before or after
-/// delivering it: 2·4 (messages to p0 are dropped at once). If p0 is up, p1 has one more state, in which it crashed
-/// between relaying the message and delivering it (p0 ignores the relay, which stays in flight): 5.
-const PAIR: u64 = 2 * 2 + 2 * 4 + 5;
+/// its message. In each case p1 is up with the message in flight or delivered, or crashed before or after delivering
+/// it: 3·4. Its relay is dead, because p0 ignores it.
+const PAIR: u64 = 2 * 2 + 3 * 4;
 
 /// The state count of [`runs::faultless`]. The two broadcasts are independent. Each has not started, or was received by
-/// neither of the other processes, by one, or by both. In the last case both got it from the sender, or either got it
-/// from the other (the ignored copies stay in flight and distinguish these cases).
-const FAULTLESS: u64 = (1 + 1 + 2 + 3) * (1 + 1 + 2 + 3);
+/// neither of the other processes, by one, or by both. The copies to a process that has the message are dead.
+const FAULTLESS: u64 = (1 + 1 + 2 + 1) * (1 + 1 + 2 + 1);
 
 const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
 
@@ -42,31 +40,31 @@ systems! {
     /// two processes and one broadcast; the state count is derived by hand
     two_processes: resizable(PAIR, [Parameter::new("processes", 2, 2..=7)], |[n]| runs::pair(among(n)));
     /// three processes; two broadcast and any two may crash: the guarantees of eager broadcast
-    two_senders: resizable(774, [PROCESSES], |[n]| happens::relays(runs::two_senders(among(n), 2), 1));
+    two_senders: resizable(368, [PROCESSES], |[n]| happens::relays(runs::two_senders(among(n), 2), 1));
     /// three processes; one broadcasts twice and any two may crash; messages are reordered
-    two_messages: resizable(584, [PROCESSES], |[n]| {
+    two_messages: resizable(261, [PROCESSES], |[n]| {
         happens::relays(happens::overtaking(runs::two_messages(among(n), 2)), 1)
     });
     /// four processes; three broadcast and any three may crash
-    three_senders: verified(550_032, happens::relays(runs::three_senders(among(4)), 2));
+    three_senders: verified(53_394, happens::relays(runs::three_senders(among(4)), 2));
     /// a process broadcasts the same payload twice, and it is delivered twice
-    equal_payloads: resizable(238, [PROCESSES], |[n]| runs::equal_payloads(among(n)));
+    equal_payloads: resizable(114, [PROCESSES], |[n]| runs::equal_payloads(among(n)));
     /// four processes and one broadcast; any three may crash: one relay makes up for another
-    relaying_with_crashes: resizable(681, [Parameter::new("processes", 4, 4..=7)], |[n]| {
+    relaying_with_crashes: resizable(263, [Parameter::new("processes", 4, 4..=7)], |[n]| {
         happens::relays(relays(among(n), n as u8 - 1), 2)
     });
     /// two messages on FIFO channels, which a crash truncates: no reordering occurs
     fifo_channels: verified(1_137, happens::relays(runs::fifo(among(3), 2), 1));
     /// any message may be duplicated at any time: no process delivers it twice
-    message_duplication: resizable(505, [PROCESSES], |[n]| duplicating(among(n)));
+    message_duplication: resizable(368, [PROCESSES], |[n]| duplicating(among(n)));
     /// a message is lost, and a relay makes up for it
-    message_loss: verified(277, runs::one_loss(among(3)));
+    message_loss: verified(115, runs::one_loss(among(3)));
     /// the network partitions, a process crashes, and the network heals
-    partition: verified(114, happens::relays(runs::partition(among(3)), 1));
+    partition: verified(78, happens::relays(runs::partition(among(3)), 1));
     /// no crashes: agreement is uniform
     no_faults: resizable(FAULTLESS, [PROCESSES], |[n]| runs::faultless(among(n)));
     /// over perfect links, with one lost message, one duplicate and one crash
-    over_perfect_links: verified(750_025, runs::over_links(guarantees(runs::linked(group(3)))));
+    over_perfect_links: verified(328_221, runs::over_links(guarantees(runs::linked(group(3)))));
     /// liveness of `two_senders`: a message is eventually delivered by all correct processes or by none
     liveness: resizable(4_094, [PROCESSES], |[n]| {
         guarantees_eventually(runs::eventually(super::system(group(n)), 2))
@@ -76,15 +74,15 @@ systems! {
     /// liveness: one of two processes broadcasts three times and the other once
     burst_liveness: verified(160, runs::burst(among(2)));
     /// a process crashes after delivering: expects that the correct processes may never deliver that message
-    no_uniform_agreement: violated(129, "uniform agreement", 2, not_uniform(among(4)));
+    no_uniform_agreement: violated(105, "uniform agreement", 2, not_uniform(among(4)));
     /// links may lose every retransmission: expects that correct processes disagree forever
     unfair_loss_breaks_agreement: violated(66, "agreement (liveness)", 3, lost_for_ever(runs::linked(group(2))));
     /// the sender's messages to both other processes are lost: expects a violation of validity
     two_losses_break_validity: violated(32, "validity", 3, runs::two_losses(among(3)));
     /// the sender crashes and the only relayed copy is lost: expects that correct processes disagree
-    loss_and_crash_break_agreement: violated(56, "agreement", 3, runs::loss_and_stop(among(3)));
+    loss_and_crash_break_agreement: violated(44, "agreement", 3, runs::loss_and_stop(among(3)));
     /// a permanent partition: expects a violation of validity
-    partition_blocks_delivery: violated(18, "validity", 3, runs::lasting_partition(among(3)));
+    partition_blocks_delivery: violated(14, "validity", 3, runs::lasting_partition(among(3)));
     /// five processes broadcast six messages each, with duplication and four crashes
     soak: soak(runs::soak_with_duplicates(among(5), 4));
 }

@@ -5,12 +5,11 @@ pub mod spec;
 pub use spec::broadcasting as conformance;
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, happens, runs};
-use synod::broadcast::Message;
-use synod::broadcast::uniform::{State, Uniform};
+use synod::broadcast::uniform::Uniform;
 use synod::event::Data;
 use synod::quorum::{Majority, Quorums, ReadWrite};
 use synod::stack::Linked;
-use synod::system::{Envelope, Faults, Limit, Network, Parameter, Processes, System};
+use synod::system::{Faults, Limit, Network, Parameter, Processes, System};
 use synod_testkit::Algorithm;
 
 /// Returns the registry entry for uniform reliable broadcast (URB).
@@ -28,10 +27,9 @@ pub fn algorithm() -> Algorithm {
 const PAIR: u64 = 4;
 
 /// The state count of [`faultless`]. The two broadcasts are independent. Each has not started; or neither other process
-/// has received it; or one has, and its relay has reached the sender or not; or both have. In the last case both got it
-/// from the sender or either from the other, and the sender has delivered on neither relay, the one or the other (the
-/// ignored copies stay in flight and distinguish these cases).
-const FAULTLESS: u64 = (1 + 1 + 2 * 2 + 3 * 3) * (1 + 1 + 2 * 2 + 3 * 3);
+/// has received it; or one has, and its relay has reached the sender or not; or both have, and a relay has reached the
+/// sender or not. The copies to a process that has delivered the message are dead.
+const FAULTLESS: u64 = (1 + 1 + 2 * 2 + 2) * (1 + 1 + 2 * 2 + 2);
 
 /// The state count of `quorum_of_all`. The two broadcasts are independent. Each has not started; or neither other
 /// process has received it; or one has, and its relay has reached the sender or not; or both have. In the last case
@@ -45,35 +43,33 @@ systems! {
     /// two processes, one broadcast and no crashes; the state count is derived by hand
     two_processes: resizable(PAIR, [Parameter::new("processes", 2, 2..=7)], |[n]| nothing_waits(pair(among(n))));
     /// three processes; two broadcast and any one may crash: the guarantees of uniform broadcast
-    two_senders: resizable(1_041, [PROCESSES], |[n]| nothing_waits(happens::relays(two_senders(among(n)), 1)));
+    two_senders: resizable(352, [PROCESSES], |[n]| nothing_waits(happens::relays(two_senders(among(n)), 1)));
     /// as `two_senders`, but one process broadcasts twice; messages are reordered
-    two_messages: resizable(978, [PROCESSES], |[n]| happens::relays(two_messages(among(n)), 1));
+    two_messages: resizable(318, [PROCESSES], |[n]| happens::relays(two_messages(among(n)), 1));
     /// a process broadcasts the same payload twice, and it is delivered twice
-    equal_payloads: resizable(825, [PROCESSES], |[n]| equal_payloads(among(n)));
+    equal_payloads: resizable(277, [PROCESSES], |[n]| equal_payloads(among(n)));
     /// all three processes must acknowledge, and none crashes: several messages are pending at one process
     quorum_of_all: verified(UNANIMOUS, several_wait(faultless(guarantees(acknowledged_by(all_of_three())))));
     /// four processes; two broadcast and any one may crash
-    four_processes: verified(310_176, several_wait(four(among(4))).dead_messages(is_delivered)).slow();
+    four_processes: verified(310_176, several_wait(four(among(4)))).slow();
     /// five processes and one broadcast; any two may crash: two acknowledgments are not enough
-    five_processes: verified(260_228, happens::relays(five(among(5)), 2));
-    /// as `five_processes`, without dead messages
-    five_processes_state_reduction: verified(24_162, five(among(5)).dead_messages(is_delivered));
+    five_processes: verified(24_162, happens::relays(five(among(5)), 2));
     /// as `five_processes`, but a message may be duplicated: each acknowledgment counts once
-    five_processes_duplication: verified(38_650, five_duplicating(among(5)).dead_messages(is_delivered));
+    five_processes_duplication: verified(48_292, five_duplicating(among(5)));
     /// four processes; any one may crash: two acknowledgments are enough, because three processes are correct
-    quorum_of_two_in_four: verified(478, happens::relays(read_write(guarantees(acknowledged_by(two_of_four()))), 1));
+    quorum_of_two_in_four: verified(101, happens::relays(read_write(guarantees(acknowledged_by(two_of_four()))), 1));
     /// two messages on FIFO channels, which a crash truncates: no reordering occurs
     fifo_channels: verified(924, happens::relays(runs::fifo(among(3), 1), 1));
     /// any message may be duplicated at any time: no process delivers it twice
-    message_duplication: resizable(384, [PROCESSES], |[n]| duplicating(among(n)));
+    message_duplication: resizable(352, [PROCESSES], |[n]| duplicating(among(n)));
     /// a message is lost, and a relay makes up for it
-    message_loss: verified(1_168, runs::one_loss(among(3)));
+    message_loss: verified(447, runs::one_loss(among(3)));
     /// the network partitions, a process crashes, and the network heals
-    partition: verified(201, happens::relays(runs::partition(among(3)), 1));
+    partition: verified(114, happens::relays(runs::partition(among(3)), 1));
     /// two broadcasts and no crashes; the state count is derived by hand
     no_faults: resizable(FAULTLESS, [PROCESSES], |[n]| faultless(among(n)));
     /// over perfect links, with one lost message, one duplicate and one crash
-    over_perfect_links: verified(759_554, runs::over_links(guarantees(runs::linked(group(3)))));
+    over_perfect_links: verified(334_432, runs::over_links(guarantees(runs::linked(group(3)))));
     /// liveness of `two_senders`: if any process delivers a message, every correct process eventually does
     liveness: resizable(3_600, [PROCESSES], |[n]| {
         guarantees_eventually(runs::eventually(super::system(group(n)), 1))
@@ -83,10 +79,10 @@ systems! {
     /// liveness: one of two processes broadcasts three times and the other once
     burst_liveness: verified(160, nothing_waits(runs::burst(among(2))));
     /// two of three processes crash: expects that the survivor may never deliver what they delivered
-    majority_crash_breaks_uniformity: violated(114, "uniform agreement", 4, two_stops(group(3)));
+    majority_crash_breaks_uniformity: violated(69, "uniform agreement", 4, two_stops(group(3)));
     /// two of four processes, which form a quorum, crash: expects that the survivors may never deliver what they
     /// delivered
-    quorum_crash_breaks_uniformity: violated(654, "uniform agreement", 4, two_stops(acknowledged_by(two_of_four())));
+    quorum_crash_breaks_uniformity: violated(226, "uniform agreement", 4, two_stops(acknowledged_by(two_of_four())));
     /// links may lose every retransmission: expects that one process delivers and another never does
     unfair_loss_breaks_uniformity: violated(
         66, "uniform agreement (liveness)", 7, lost_for_ever(runs::linked(group(2))),
@@ -94,9 +90,9 @@ systems! {
     /// the sender's messages to both other processes are lost: expects a violation of validity
     two_losses_break_validity: violated(44, "validity", 3, runs::two_losses(among(3)));
     /// the sender crashes and the only relayed copy is lost: expects that correct processes disagree
-    loss_and_crash_break_agreement: violated(79, "agreement", 4, runs::loss_and_stop(among(3)));
+    loss_and_crash_break_agreement: violated(56, "agreement", 4, runs::loss_and_stop(among(3)));
     /// a permanent partition: expects a violation of validity
-    partition_blocks_delivery: violated(39, "validity", 4, runs::lasting_partition(among(3)));
+    partition_blocks_delivery: violated(23, "validity", 4, runs::lasting_partition(among(3)));
     /// five processes broadcast six messages each, with duplication and two crashes
     soak: soak(nothing_waits(runs::soak_with_duplicates(among(5), 2)));
 }
@@ -117,11 +113,6 @@ fn among(n: usize) -> System<Uniform<Payload>, Deliveries> {
 
 fn group(n: usize) -> Vec<Uniform<Payload>> {
     acknowledged_by(Majority::new(n))
-}
-
-/// Returns `true` for a copy of a message that the process has delivered.
-fn is_delivered(state: &State<Payload>, sent: &Envelope<Message<Payload>>) -> bool {
-    state.delivered.get(&sent.message.sender).is_some_and(|delivered| delivered.contains(sent.message.sequence))
 }
 
 /// Two of four processes must acknowledge. Three are correct, so at least one of the two is.
@@ -213,11 +204,10 @@ pub fn five<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliver
     one_sender(system, Faults::at_most(2))
 }
 
-/// Adds a workload for five processes: one broadcasts, a message may be duplicated, and the sender and one receiver may
-/// crash.
+/// Adds a workload for five processes: one broadcasts, a message may be duplicated, and any two may crash.
 pub fn five_duplicating<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let system = system.network(Network::unordered().duplication(1));
-    happens::duplications(one_sender(system, Faults::at_most(2).among([0, 1])), 1)
+    happens::duplications(one_sender(system, Faults::at_most(2)), 1)
 }
 
 /// One of four processes broadcasts, and any one may crash.

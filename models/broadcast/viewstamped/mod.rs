@@ -36,19 +36,19 @@ systems! {
     /// two replicas broadcast in the first view, with loss and duplication; no timer fires
     two_senders: resizable(541, [REPLICAS], |[n]| first_view(n, &[&[1], &[2]]));
     /// the old and the new primary each broadcast around a view change, with loss and duplication
-    view_change: resizable(62_637, [REPLICAS], |[n]| two_views(n, &[&[1], &[2]]));
+    view_change: resizable(12_069, [REPLICAS], |[n]| two_views(n, &[&[1], &[2]]));
     /// two view changes without forwarded requests; the first primary is cut off until the last view, with a long log
-    two_view_changes: verified(2_712, two_view_changes());
+    two_view_changes: verified(2_478, two_view_changes());
     /// an entry of view 0 is committed in view 2, and must then outrank an entry of view 1, as in Raft's figure 8
-    three_view_changes: verified(2_046, three_view_changes());
+    three_view_changes: verified(1_800, three_view_changes());
     /// any replica restarts during a broadcast and a view change
-    restart_during_view_change: verified(36_269, two_views(3, &[&[1]]).crash_recovery(1));
+    restart_during_view_change: verified(11_700, two_views(3, &[&[1]]).crash_recovery(1));
     /// a backup broadcasts, and restarts twice, so that responses to its first recovery arrive late
     two_restarts: verified(
-        3_373, first_view(3, &[&[], &[1]]).crash_recovery(Faults::at_most(2).among([1])),
+        1_090, first_view(3, &[&[], &[1]]).crash_recovery(Faults::at_most(2).among([1])),
     );
     /// both backups restart during a view change of which the first primary hears nothing
-    forgotten_view_change: verified(42_604, forgotten_view_change());
+    forgotten_view_change: verified(11_780, forgotten_view_change());
     /// liveness: a backup broadcasts, and the primary may crash; messages are timely
     crash_liveness: verified(4_000, timely(3, &[&[], &[1]]).crash_stop(Faults::at_most(1).among([0])));
     /// one backup cannot reach the primary, and asks the other for a view change; messages are timely
@@ -56,7 +56,7 @@ systems! {
     /// liveness: a single replica broadcasts twice
     one_replica: verified(6, timely(1, &[&[1, 2]]));
     /// a recovering backup gets no response for ten rounds, in which an old request makes the other backup look lost
-    long_outage: verified(1_516, long_outage());
+    long_outage: verified(1_426, long_outage());
     /// one of two replicas restarts: expects that no majority is left to recover from
     recovery_needs_a_majority: violated(5_147, LIVENESS, 9, no_majority());
     /// five replicas broadcast four messages each, with loss and duplication; two of them restart repeatedly

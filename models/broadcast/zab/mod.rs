@@ -36,15 +36,15 @@ const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
 
 systems! {
     /// the leader and a follower broadcast in one epoch, with loss and duplication
-    two_senders: resizable(27_032, [PROCESSES], |[n]| first_epoch(safe(n, &[&[1], &[2]])));
+    two_senders: resizable(2_866, [PROCESSES], |[n]| first_epoch(safe(n, &[&[1], &[2]])));
     /// two processes that cannot reach each other compete for the third, and each broadcasts
-    two_leaders: verified(3_824, rivals(safe(3, &[&[1], &[2]])));
+    two_leaders: verified(1_560, rivals(safe(3, &[&[1], &[2]])));
     /// the first leader makes two proposals that reach no follower, and leads again after a second leader
     three_epochs: verified(98_580, three_epochs());
     /// a proposal of epoch 1 is committed in epoch 3, and must then outrank one of epoch 2, as in Raft's figure 8
-    four_epochs: verified(333_016, four_epochs());
+    four_epochs: verified(94_677, four_epochs());
     /// two processes broadcast, either restarts, and either may lead
-    recovers: verified(23_444, elections(safe(2, &[&[1], &[2]])).crash_recovery(1));
+    recovers: verified(8_226, elections(safe(2, &[&[1], &[2]])).crash_recovery(1));
     /// liveness: a follower broadcasts, and the leader may crash; messages are timely
     crash_liveness: verified(8_247, timely(3, &[&[], &[1]]).crash_stop(Faults::at_most(1).among([0])));
     /// liveness: a single process broadcasts before and after it restarts

@@ -46,13 +46,13 @@ systems! {
     /// repeated requests, and a transaction without participants
     repeated_requests: verified(35, closed(repeating(on_an_arbiter(2))).firings(0));
     /// two participants may time out at any time, and one may crash
-    vote_timeouts: verified(6_031, closed(stopping(on_an_arbiter(3))));
+    vote_timeouts: verified(2_508, closed(stopping(on_an_arbiter(3))));
     /// three processes over Paxos: the coordinator or the only participant crashes, and the other decides
     crash: verified(
         9_454, timely(terminating(voting(on_paxos(3), 0, &[1], YES))).crash_stop(Faults::at_most(1).among([0, 1])),
     );
     /// two processes over Paxos, with one restart, loss and duplication
-    recovers: verified(34_822, recovers());
+    recovers: verified(31_301, recovers());
     /// both processes apply the decision and may time out at any time; messages are duplicated
     garbage_collection: verified(189, forgetting());
     /// in the reference version, a participant votes freely, both processes may time out, and one restarts
@@ -60,7 +60,7 @@ systems! {
     /// two coordinators use the same number, and only one of the two transactions gets a no
     two_coordinators: verified(279, two_coordinators());
     /// two transactions of one coordinator may be applied in the opposite order, and are then discarded
-    applied_out_of_order: verified(474, two_applied());
+    applied_out_of_order: verified(473, two_applied());
     /// liveness on fair-loss links: the coordinator may crash, and the other participant still decides
     coordinator_crash_liveness: verified(5_090, retrying());
     /// liveness on fair-loss links: two transactions and a restart, and both transactions are decided

@@ -35,17 +35,17 @@ systems! {
     /// a coordinator and one participant; the state count is derived by hand
     one_participant: verified(PAIR, checked(faultless(voting(group(2), 0, &[1], YES))));
     /// three participants vote freely, without faults
-    no_faults: verified(675, checked(faultless(voting(group(3), 1, &[0, 1, 2], ANY))));
+    no_faults: verified(438, checked(faultless(voting(group(3), 1, &[0, 1, 2], ANY))));
     /// repeated requests, and a transaction without participants
     repeated_requests: verified(59, checked(repeating(group(2))));
     /// a coordinator and two participants; any two may crash
-    crash: verified(6_200, stopping(voting(group(3), 0, &[1, 2], ANY), 3));
+    crash: verified(3_305, stopping(voting(group(3), 0, &[1, 2], ANY), 3));
     /// a coordinator and three participants; the coordinator and its successor crash
-    coordinator_and_successor_crash: verified(37_436, stopping(voting(group(4), 0, &[1, 2, 3], YES), 2));
+    coordinator_and_successor_crash: verified(13_136, stopping(voting(group(4), 0, &[1, 2, 3], YES), 2));
     /// the coordinator is a participant and is not the first process; any two processes may crash
-    coordinator_participates: verified(2_381, stopping(voting(group(3), 1, &[0, 1, 2], YES), 3));
+    coordinator_participates: verified(1_599, stopping(voting(group(3), 1, &[0, 1, 2], YES), 3));
     /// two coordinators use the same number, and only one of the two transactions gets a no
-    two_coordinators: verified(151, checked(independent(two_transactions(group(2), [0, 1], &[0, 1]), [0, 1])));
+    two_coordinators: verified(105, checked(independent(two_transactions(group(2), [0, 1], &[0, 1]), [0, 1])));
     /// the coordinator of two transactions crashes: the participants decide both
     two_transactions_with_crash: verified(
         26_046, stopping(two_transactions(group(3), [0, 0], &[1, 2]), 1).network(Network::fifo()),
@@ -55,7 +55,7 @@ systems! {
     /// coordinator and participant falsely suspect each other, as in a partition: expects that one commits and the
     /// other aborts
     partition_splits_decision: violated(
-        121, "atomicity", 6,
+        85, "atomicity", 6,
         voting([1, 0].map(|other| process(Oracle::erring([Id::from(other)]))).to_vec(), 0, &[1], YES),
     );
     /// four processes run nine overlapping transactions, and two may crash

@@ -11,7 +11,7 @@ use synod_testkit::soak;
 
 systems! {
     /// two coordinators use the same number, and only one of the two transactions gets a no
-    same_transaction_number: verified(213, timed(crossed(group(2))));
+    same_transaction_number: verified(139, timed(crossed(group(2))));
     /// two transactions of one coordinator, a window of one decision, and a restart: every process decides both
     two_transactions_restart: verified(122_773, checked(restarts(vec![windowed(1); 2])));
     /// as `two_transactions_restart`, in the reference version, which has no window

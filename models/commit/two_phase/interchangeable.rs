@@ -8,9 +8,9 @@ systems! {
         .orbits(SEVEN_TOLD_APART);
     /// `coordinator_recovers` with five symmetric participants
     five_participants_with_restart: verified(
-        34_562, coordinator_recovers(group(6), &PARTICIPANTS[..5]).interchangeable(1..=5),
+        5_198, coordinator_recovers(group(6), &PARTICIPANTS[..5]).interchangeable(1..=5),
     )
-        .orbits(2_502_954);
+        .orbits(273_377);
 }
 
 const PARTICIPANTS: [usize; 7] = [1, 2, 3, 4, 5, 6, 7];

@@ -13,7 +13,7 @@ use super::{Committing, Outcomes};
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::commit::two_phase::scalable::Scalable;
-use synod::commit::two_phase::{Joined, TwoPhase};
+use synod::commit::two_phase::{Joined, State, TwoPhase};
 use synod::commit::{Decision, Indication, Request, Transaction, Vote};
 use synod::system::{Faults, Limit, Network, Observation, Parameter, Script, System, Timing};
 use synod_testkit::Algorithm;
@@ -43,59 +43,59 @@ systems! {
     /// as `one_participant`, on a FIFO network
     fifo_network: verified(IN_ORDER, in_order(group(2)));
     /// arbitrary votes, unlimited timeouts, two restarts and every network fault
-    restarts_and_network_faults: resizable(25_295, [PROCESSES], |[n]| commit(group(n)));
+    restarts_and_network_faults: resizable(13_311, [PROCESSES], |[n]| commit(group(n)));
     /// as `restarts_and_network_faults`, with three participants
-    three_participants: verified(1_167_995, four_processes(group(4)));
+    three_participants: verified(392_929, four_processes(group(4)));
     /// as `restarts_and_network_faults`, but the coordinator is also a participant
-    coordinator_participates: resizable(154_658, [PROCESSES], |[n]| itself(group(n)));
+    coordinator_participates: resizable(73_961, [PROCESSES], |[n]| itself(group(n)));
     /// two concurrent transactions in which the same processes have different roles
-    two_coordinators: verified(1_025_945, two_coordinators(three()));
+    two_coordinators: verified(216_429, two_coordinators(three()));
     /// two concurrent transactions with one coordinator
-    concurrent_transactions: verified(555, two_at_once(group(2)));
+    concurrent_transactions: verified(428, two_at_once(group(2)));
     /// a transaction follows one that is applied and garbage-collected everywhere, but whose messages still arrive
-    sequential_transactions: verified(89_471, two_in_sequence(group(2)));
+    sequential_transactions: verified(33_200, two_in_sequence(group(2)));
     /// a transaction waits for one participant's vote: another participant still garbage-collects later transactions
     garbage_collection_with_straggler: verified(20, one_waits(three()));
     /// as `restarts_and_network_faults`, in the reference version: the state count is equal
-    faults_reference: verified(25_295, commit(reference(3)));
+    faults_reference: verified(13_311, commit(reference(3)));
     /// as `concurrent_transactions`, in the reference version
-    concurrent_reference: verified(555, two_at_once(reference(2)));
+    concurrent_reference: verified(428, two_at_once(reference(2)));
     /// as `garbage_collection_with_straggler`, in the reference version
     straggler_reference: verified(20, one_waits(reference(3)));
     /// two transactions on fair-loss links, and only the older is retransmitted: every process decides both
     retransmission_window: verified(7_881, window());
     /// the coordinator's application requests the same commit twice, and another application votes twice
-    repeated_requests: resizable(28_897, [PROCESSES], |[n]| asked_again(group(n)));
+    repeated_requests: resizable(14_009, [PROCESSES], |[n]| asked_again(group(n)));
     /// an application votes only when asked; the vote request may be unsent, in flight or delivered
     application_asked_to_vote: verified(3, asked(group(2)));
     /// non-triviality: all vote yes and none times out, so the transaction commits; the state count is derived by hand
     all_vote_yes: resizable(UNANIMOUS, [PROCESSES], |[n]| unanimous(group(n), &others(n)));
     /// timeouts but no faults: every process decides
-    timeouts_only: resizable(15_998, [PROCESSES], |[n]| faultless(group(n)));
+    timeouts_only: resizable(16_646, [PROCESSES], |[n]| faultless(group(n)));
     /// the coordinator's application votes on a transaction in which it is not a participant
-    vote_by_non_participant: verified(296, no_vote(group(2)));
+    vote_by_non_participant: verified(306, no_vote(group(2)));
     /// applications report an undecided transaction as applied: it is still decided
-    applied_before_decision: verified(823, applied_too_soon(group(2)));
+    applied_before_decision: verified(838, applied_too_soon(group(2)));
     /// every process has applied the decision: no state remains
-    garbage_collection: verified(60, applied(group(2)));
+    garbage_collection: verified(28, applied(group(2)));
     /// loss and duplication are explicit steps: every process decides
-    message_loss: resizable(146_278, [PROCESSES], |[n]| lossy(group(n)));
+    message_loss: resizable(148_554, [PROCESSES], |[n]| lossy(group(n)));
     /// the network partitions and heals: every process decides
-    partition: verified(47_994, partition(three()));
+    partition: verified(49_938, partition(three()));
     /// a synchronous system with enough losses that a participant learns the decision only by asking
     participant_queries_decision: verified(183, questions(group(2)));
     /// a participant may crash permanently: every other process decides
-    participant_crashes: verified(34_460, participant_stops(three()));
+    participant_crashes: verified(36_060, participant_stops(three()));
     /// every crashed process recovers, and links are fair: every process decides
     recovers: resizable(105_776, [PROCESSES], |[n]| recovers(group(n)));
     /// as `recovers`, without timeouts: a restarted coordinator aborts undecided transactions
-    coordinator_recovers: verified(522, coordinator_recovers(three(), &[1, 2]));
+    coordinator_recovers: verified(293, coordinator_recovers(three(), &[1, 2]));
     /// liveness of `recovers`: every process eventually decides and stays decided
     recovers_liveness: verified(198_415, recovers_eventually(three()));
     /// liveness of `coordinator_crash_blocks`: expects that a participant asks for the decision forever
     coordinator_crash_blocks_liveness: violated(9_188, "termination (liveness)", 8, blocked_for_ever(three()));
     /// the coordinator may crash permanently: expects that an in-doubt participant blocks forever
-    coordinator_crash_blocks: violated(1_409, "termination", 5, blocked(three()));
+    coordinator_crash_blocks: violated(1_479, "termination", 5, blocked(three()));
 }
 
 /// The state count of [`empty_transaction`]. Before and after the request: 2. Down, after a crash before the request,
@@ -105,14 +105,15 @@ const EMPTY_TRANSACTION: u64 = 2 + 4 + 3;
 
 /// The state count of [`one_participant`].
 ///
-/// - Before the commit request, the participant has not voted, is ready, or has aborted (its no stays in flight): 3.
-/// - While the coordinator waits, the vote request is in flight in any of these cases: 3. Or it has arrived, and the
+/// - Before the commit request, the participant has not voted, is ready, or has aborted (its no in flight or
+///   ignored): 4.
+/// - While the coordinator waits, the vote request is in flight in any of these cases: 4. Or it has arrived, and the
 ///   participant has not voted, or has voted yes, no, or no for the second time: 4.
 /// - After a yes, the decision, its acknowledgment or nothing is in flight: 3. After a no the same, with the vote
-///   request still in flight, with a redundant no, or with neither: 3·3.
-const ONE_PARTICIPANT: u64 = 3 + 3 + 4 + 3 + 3 * 3;
+///   request still in flight or not: 2·3. A redundant no is dead.
+const ONE_PARTICIPANT: u64 = 4 + 4 + 4 + 3 + 2 * 3;
 
-/// The state count of [`in_order`], where ignored messages are dropped.
+/// The state count of [`in_order`], where a message is in flight until it arrives, even if it is dead.
 ///
 /// - Before the commit request, the participant has not voted, is ready, or has aborted (its no in flight or
 ///   dropped): 4.
@@ -369,6 +370,11 @@ pub fn applied(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let applied = vec![Request::Applied { transaction: first() }];
     let system = closed(actors)
         .firings(0)
+        // The coordinator ignores a vote that arrives before the transaction begins, and would need its timeout.
+        .filter_requests("an application votes only when it is asked", |_, state, request| match request {
+            Request::Vote { transaction, .. } => State::from(state).unvoted.contains_key(transaction),
+            _ => true,
+        })
         .script(0, Script::choosing([vec![commit_of(0, [1])], applied.clone()]).waiting_for(decided))
         .script(1, Script::choosing([votes_on(first()).to_vec(), applied]).waiting_for(decided));
     properties::both_ends(properties::everything_is_forgotten(system))

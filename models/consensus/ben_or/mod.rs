@@ -31,7 +31,7 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes propose the same value, and any one may crash: the others decide in the first round
-    unanimous: verified(4_427, terminating(proposing(group(3, 1), &[1, 1, 1])).crash_stop(1));
+    unanimous: verified(126_887, terminating(proposing(group(3, 1), &[1, 1, 1])).crash_stop(1));
     /// two processes propose different values: from round two on, their coins match half of the time, so 7/8 of the
     /// runs decide within four rounds
     two_processes: verified(184, likely(proposing(group(2, 4), &[1, 2]), (7, 8)));
@@ -42,7 +42,7 @@ systems! {
     );
     /// an application proposes twice, and the second proposal has no effect
     repeated_proposal: verified(
-        29,
+        39,
         terminating(proposing(group(2, 1), &[1, 1])
             .replace_script(0, Script::at_any_time([Propose(1), Propose(2)]))),
     );

@@ -8,9 +8,9 @@ use synod::system::System;
 
 systems! {
     /// `single_proposer` with five processes, all symmetric except the proposer
-    five_processes: verified(2_607, led(5)).orbits(53_051);
+    five_processes: verified(4_165, led(5)).orbits(79_251);
     /// `single_proposer` with seven processes, all symmetric except the proposer
-    seven_processes: verified(42_141, led(7)).orbits(18_516_794);
+    seven_processes: verified(75_723, led(7)).orbits(29_319_306);
 }
 
 fn led(n: usize) -> System<Paxos<Value, Majority>, Decisions> {

@@ -56,13 +56,13 @@ systems! {
     /// any one of three processes is a write quorum, so a read quorum needs all three
     read_all_write_one: verified(4_749, thresholds(vec![Paxos::new(read_all_write_one()); 3]));
     /// loss and duplication are explicit steps
-    message_loss: resizable(546_824, [ACCEPTORS], |[n]| lossy(group(n)));
+    message_loss: resizable(1_673_028, [ACCEPTORS], |[n]| lossy(group(n)));
     /// the network partitions and heals
-    partition: verified(255, partition(three()));
+    partition: verified(375, partition(three()));
     /// a single proposer, and a minority crashes: every correct process decides
-    single_proposer: resizable(191, [ACCEPTORS], |[n]| leader(group(n)));
+    single_proposer: resizable(255, [ACCEPTORS], |[n]| leader(group(n)));
     /// two proposers on perfect links: the highest ballot is not preempted, so every process decides
-    competing_proposers: resizable(793_415, [ACCEPTORS], |[n]| rivals(group(n)));
+    competing_proposers: resizable(15_314, [ACCEPTORS], |[n]| rivals(group(n)));
     /// liveness of `single_proposer`: every correct process eventually decides
     single_proposer_liveness: resizable(255, [ACCEPTORS], |[n]| leader_eventually(group(n)));
     /// liveness with two proposers of one ballot each, on perfect links: every process eventually decides
@@ -88,7 +88,7 @@ systems! {
     /// links may lose every retransmission: expects that a ballot never finishes
     messages_lost_forever: violated(113_088, "some process decides (liveness)", 3, lost_for_ever());
     /// the only proposer may crash: expects that some process never decides
-    proposer_crash_blocks: violated(119, "every live process learns the decision", 6, leader_stops());
+    proposer_crash_blocks: violated(133, "every live process learns the decision", 6, leader_stops());
     /// five processes propose and retry, with all faults
     soak: soak(retries::soaked());
 }

@@ -67,7 +67,7 @@ systems! {
     client_restart: verified(126, service::client_restart(Disk::Empty).network(any_network()));
     /// the client of one replica restarts without storage; messages are reordered, but not duplicated
     diskless_client_restart: verified(
-        205, service::client_restart(Disk::Wiped).network(Network::unordered().fair_loss()),
+        169, service::client_restart(Disk::Wiped).network(Network::unordered().fair_loss()),
     );
     /// the network replays all replies to a client that restarts without storage: expects a wrong response
     replay_misleads_diskless_client: violated(

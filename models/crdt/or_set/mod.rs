@@ -38,9 +38,9 @@ systems! {
     /// two processes add and remove the same elements; between two, FIFO links give causal order
     operation_based: verified(1_426, broadcasting(&["aAb", "aBA"]));
     /// two processes add the same element, and one removes it; states are lost and duplicated, and one restarts
-    state_based: verified(1_308, merging(&["aA", "a"]).network(any_network()).crash_recovery(1));
+    state_based: verified(524, merging(&["aA", "a"]).network(any_network()).crash_recovery(1));
     /// both replicas start from a set that an edit has built; one removes its element, and the other adds another
-    initial_content: verified(37, with_initial_content());
+    initial_content: verified(20, with_initial_content());
     /// liveness: the author of an edit may crash, and the other two replicas converge
     crash_liveness: verified(
         138, converging(over_fair_links(merging(&["a", "", ""]))).crash_stop(Faults::at_most(1).among([0])),

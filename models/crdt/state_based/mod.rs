@@ -33,11 +33,11 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes; one adds and removes a key, and another writes; states are lost and duplicated
-    three_processes: verified(3_771, lossy(writing(&["a-", "b", ""])));
+    three_processes: verified(1_057, lossy(writing(&["a-", "b", ""])));
     /// the workload of `three_processes` on two processes, one of which restarts
-    recovers: verified(1_918, recovering(writing(&["a-", "b"])));
+    recovers: verified(760, recovering(writing(&["a-", "b"])));
     /// two processes write, and send their state only after a probe; one restarts
-    probing_with_restart: verified(103_340, safety_only(recovering(probing(&["a", "b"]))));
+    probing_with_restart: verified(10_582, safety_only(recovering(probing(&["a", "b"]))));
     /// one process writes and probes; messages are lost, and either process restarts: the replicas converge
     probing_liveness: verified(3_113, eventually_identical(restarting(probing(&["a", ""])), |state| &state.copy));
     /// three processes, of which one writes; states are lost, and one process restarts: the replicas converge
@@ -50,7 +50,7 @@ systems! {
     );
     /// Merkle exchange: a key is added and removed during two exchanges, and a message is duplicated
     merkle_key_removed: verified(
-        6_650, exchanging(0, &["a-", ""]).firings(2).network(Network::unordered().duplication(1)),
+        3_377, exchanging(0, &["a-", ""]).firings(2).network(Network::unordered().duplication(1)),
     );
     /// Merkle exchange: two processes write, and one has more entries than a message carries
     merkle_two_writers: verified(541, exchanging(0, &["aB", "c"]).firings(1));
@@ -72,7 +72,7 @@ systems! {
     );
     /// wall-clock timestamps, with one clock ahead: expects that a write loses to one that its author had already seen
     clock_skew_loses_write: violated(
-        25, "an edit takes effect at its author", 4,
+        21, "an edit takes effect at its author", 4,
         lossy(map(vec![StateBased::new(2, Skewed::default(), INTERVAL); 2], putting(&["a", "b"]))),
     );
     /// three replicas make random edits and compare deep Merkle trees, with all faults
@@ -86,7 +86,7 @@ systems! {
     /// the author of an edit may crash: the other two replicas converge
     crash_liveness: verified(139, eventually_identical(runs::crashing(writing(&["a", "", ""])), |copy| copy));
     /// Merkle exchange: a process overwrites a key and restarts, and a reply from before the restart arrives late
-    merkle_late_reply: verified(6_560, late_reply());
+    merkle_late_reply: verified(3_430, late_reply());
     /// a multi-value map outgrows one part of a snapshot, first by its number of keys and then by their size
     snapshot_in_parts: verified(4, many_keys::large_multi_value());
     /// as `snapshot_in_parts`, with a last-writer-wins map

@@ -39,21 +39,21 @@ systems! {
     /// three processes: one deletes "x", and the others insert before or after it
     inserts_around_deletion: verified(2_301, editing("x", typing(2, &["-", "b", "a"])));
     /// two processes exchange full states, with loss and duplication
-    full_state_exchange: verified(1_785, lossy(merging(Text::from("B"), typing(2, &["a-", "x"]))));
+    full_state_exchange: verified(605, lossy(merging(Text::from("B"), typing(2, &["a-", "x"]))));
     /// two processes over a log with snapshots; one restarts
     log_based_recovers: verified(
-        60_387, briefly(log_based(list(logged(Text::from("B")), "B", typing(2, &["a-", "x"])), letters)),
+        60_219, briefly(log_based(list(logged(Text::from("B")), "B", typing(2, &["a-", "x"])), letters)),
     );
     /// with the textbook's positions, one process types "ab" letter by letter, and the other "x" there: expects "axb"
     interleaving_anomaly: violated(35, "no interleaving", 4, interleaved());
     /// two processes type two letters each into "BC", and one may replace "B": each word stays together
-    words_stay_together: verified(5_461, lossy(typing_words_in(Text::from("BC"))));
+    words_stay_together: verified(1_233, lossy(typing_words_in(Text::from("BC"))));
     /// as `words_stay_together`, with abbreviated positions
-    words_stay_together_below_anchor: verified(5_461, lossy(typing_words_in(nested(34))));
+    words_stay_together_below_anchor: verified(1_233, lossy(typing_words_in(nested(34))));
     /// edits insert, replace and delete two characters at once, also within each other
     range_edits: verified(463, editing("BCD", splicing()));
     /// the edits of `range_edits`, by two processes that exchange full states
-    state_based_range_edits: verified(3_903, lossy(merging(Text::from("BCD"), splicing())));
+    state_based_range_edits: verified(1_328, lossy(merging(Text::from("BCD"), splicing())));
     /// two processes edit a text whose next position is the first to be abbreviated
     long_position_ids: verified(653, broadcasting(nested(31), typing(3, &["ab", "x"])));
     /// two processes edit a text with abbreviated positions, and one deletes the other's anchor
@@ -69,17 +69,17 @@ systems! {
         runs::soak(log_based(list(runs::three_logged(Text::from("123")), "123", runs::random_splices()), letters)),
     );
     /// three state-based replicas, of which two edit concurrently and one may restart
-    three_replicas_restart: verified(1_946, runs::recovering(three_replicas(&["a", "-"])));
+    three_replicas_restart: verified(933, runs::recovering(three_replicas(&["a", "-"])));
     /// the author of an edit may crash: the other two replicas converge
     crash_liveness: verified(140, eventually_identical(runs::crashing(three_replicas(&["a"])), |copy| copy));
     /// one process deletes the first character of a text that is just too long for one run of a snapshot
-    long_run: verified(5, lossy(long_run()));
+    long_run: verified(4, lossy(long_run()));
     /// two processes type at the start of a text of 60 characters that were typed backward
-    typing_backward: verified(45, lossy(typing_backward()));
+    typing_backward: verified(26, lossy(typing_backward()));
     /// two processes edit a text whose positions are abbreviated twice; its snapshot may be split after any run
-    snapshot_in_many_parts: verified(149, lossy(split_anywhere()));
+    snapshot_in_many_parts: verified(80, lossy(split_anywhere()));
     /// two processes type at the ends of two branches of nested edits, each many levels of abbreviation deep
-    deep_branches: verified(41, lossy(deep_branches()));
+    deep_branches: verified(23, lossy(deep_branches()));
     /// three replicas make random edits and exchange full states, with all faults
     soak_state_based: soak(soaked_states());
 }

@@ -75,7 +75,7 @@ systems! {
     /// three messages, at most two in flight, with reordering
     window_of_two: verified(70, window_of_two(pair(2)));
     /// the receiver's window is smaller than the sender's: messages outside it are retransmitted
-    small_receive_window: verified(1_201, narrow_receiver([links(2), links(1)]));
+    small_receive_window: verified(1_243, narrow_receiver([links(2), links(1)]));
     /// four messages and a byte window that holds three: after a timeout, only a probe is sent
     probe_after_timeout: verified(813, probing([narrow(), narrow()]));
     /// the same payload is sent twice, and is delivered twice

@@ -62,9 +62,9 @@ systems! {
         1_066, falls_silent(two_calls(once(system(exactly_once(2)))).crash_recovery(1).fair_recovery()),
     );
     /// exactly-once: a client makes three calls with a window of two, and either process may restart
-    three_calls: verified(1_024, answered(three_calls(windowed(exactly_once(2), 2), [0, 0, 0])).crash_recovery(1));
+    three_calls: verified(948, answered(three_calls(windowed(exactly_once(2), 2), [0, 0, 0])).crash_recovery(1));
     /// exactly-once: three calls are in flight, and a late duplicate of the third carries an outdated base
-    three_calls_in_flight: verified(312, answered(three_calls(windowed(exactly_once(2), 3), [0, 0, 0])));
+    three_calls_in_flight: verified(290, answered(three_calls(windowed(exactly_once(2), 3), [0, 0, 0])));
     /// exactly-once with a window of one call: a client calls two servers, one twice, and any process may restart
     two_servers: verified(
         345, one_reply(answered(three_calls(windowed(exactly_once(3), 1), [0, 2, 0])).crash_recovery(1)),

@@ -28,11 +28,11 @@ systems! {
     /// the second role serves two requests, and an instance wakes twice
     repeated_requests: verified(29, completing(twice(1, Second(Second(())))));
     /// a role and an instance each serve two requests, and either process restarts
-    restarts: verified(394, restarting(twice(0, Second(First(())))));
+    restarts: verified(374, restarting(twice(0, Second(First(())))));
     /// as `restarts`, with the second role
-    second_role_restarts: verified(394, restarting(twice(1, Second(Second(())))));
+    second_role_restarts: verified(374, restarting(twice(1, Second(Second(())))));
     /// an instance is forgotten at any point of its request, a lower floor follows, and the next instance still works
-    forgetting: verified(89, completing(at_once(&[One(1, ()), Forget(0, 2), Forget(0, 1), One(2, ())].map(First))));
+    forgetting: verified(80, completing(at_once(&[One(1, ()), Forget(0, 2), Forget(0, 1), One(2, ())].map(First))));
 }
 
 type Process = Stack<Relay, Both<Forgetting<u8, Probe>, Role<Probe, Stack<Hosted, FairLossLinks<bool>>>>>;

@@ -31,15 +31,15 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// the client sends two messages and the server one, both close, and the network reorders; no timer fires
-    reordering: verified(1_881, closing(session(system(2, reordering()).firings(0), &[1, 2], &[3])));
+    reordering: verified(2_409, closing(session(system(2, reordering()).firings(0), &[1, 2], &[3])));
     /// the client sends one message and both close, over fair-loss links: everything is eventually settled
     message_loss: verified(68_193, eventually(closing(session(system(2, reordering().fair_loss()), &[1], &[]))));
     /// as `reordering` with one message, a window of one segment and one duplicate
     message_duplication: verified(
-        1_094, closing(session(system(1, reordering().duplication(1)).firings(0), &[1], &[])),
+        1_100, closing(session(system(1, reordering().duplication(1)).firings(0), &[1], &[])),
     );
     /// the client opens two connections and sends a message on each, and the network reorders; no timer fires
-    two_connections: verified(587, two_connections(system(2, reordering()).firings(0)));
+    two_connections: verified(675, two_connections(system(2, reordering()).firings(0)));
     /// the server restarts during a session, over fair-loss FIFO links
     server_restarts: verified(31_146, quiet(resetting(session(restarting(1, Network::fifo()), &[1], &[]))));
     /// the client restarts, connects again and sends on the new connection; no timer fires

@@ -12,7 +12,7 @@ use synod::system::System;
 
 systems! {
     /// five processes: one writes, one reads, and the others are symmetric
-    five_processes: verified(30_181, checked(written_and_read()).interchangeable(2..5)).orbits(166_972);
+    five_processes: verified(58_323, checked(written_and_read()).interchangeable(2..5)).orbits(313_522);
 }
 
 fn written_and_read() -> System<Abd<Value, Majority>, Atomic> {

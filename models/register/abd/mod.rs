@@ -79,47 +79,47 @@ systems! {
     two_processes: verified(PAIR, checked(pair()));
     /// three processes; one writes twice, one reads twice, and any one may crash: the guarantees of the (1,N) atomic
     /// register
-    one_writer: resizable(166_447, [PROCESSES], |[n]| {
+    one_writer: resizable(292_456, [PROCESSES], |[n]| {
         checked(properties::writes_back(one_writer(super::atomic(owned(Majority::new(n))))))
     });
     /// one write and two readers; any one process may crash: the readers agree on the order of values
-    two_readers: resizable(32_420, [PROCESSES], |[n]| checked(two_readers(owned(Majority::new(n)))));
+    two_readers: resizable(48_176, [PROCESSES], |[n]| checked(two_readers(owned(Majority::new(n)))));
     /// two writers and one reader; any one may crash: the guarantees of the (N,N) atomic register
     two_writers_one_reader: resizable(
-        2_573_572, [PROCESSES], |[n]| replicas(many_writers(shared(Majority::new(n)))),
+        4_706_290, [PROCESSES], |[n]| replicas(many_writers(shared(Majority::new(n)))),
     ).slow();
     /// as `two_writers_one_reader`, without the read
-    two_writers: resizable(34_658, [PROCESSES], |[n]| checked(two_writers(shared(Majority::new(n)))));
+    two_writers: resizable(48_015, [PROCESSES], |[n]| checked(two_writers(shared(Majority::new(n)))));
     /// one process writes; another writes and then reads
     two_writers_one_also_reads: resizable(
-        307_398, [PROCESSES], |[n]| checked(written_and_read(shared(Majority::new(n)))),
+        832_268, [PROCESSES], |[n]| checked(written_and_read(shared(Majority::new(n)))),
     );
     /// two processes each write and read
-    two_writers_both_read: verified(6_415_713, replicas(write_and_read(shared(three())))).slow();
+    two_writers_both_read: verified(25_091_262, replicas(write_and_read(shared(three())))).slow();
     /// the only writer reads its own writes, whose values decrease
-    decreasing_values: verified(5_737, checked(doing(super::atomic(owned(three())), &DESCENDING[..1])));
+    decreasing_values: verified(15_741, checked(doing(super::atomic(owned(three())), &DESCENDING[..1])));
     /// two processes each write, read and write again, in any order of values
     write_read_write: verified(1_854, checked(doing(super::atomic(shared(Majority::new(2))), REWRITTEN)));
     /// as `one_writer`, for the regular register
-    regular_register: verified(40_126, checked(one_writer(super::regular(regular()))));
+    regular_register: verified(57_101, checked(one_writer(super::regular(regular()))));
     /// one process writes twice, and another reads twice with read repair: the register stays regular
-    read_repair_stays_regular: verified(70_904, checked(doing(super::regular(repairing()), TWICE)));
+    read_repair_stays_regular: verified(220_942, checked(doing(super::regular(repairing()), TWICE)));
     /// a write to one replica is lost, and a read repairs it
-    read_repair_after_loss: verified(257, checked_with(read_all_write_one(), repaired()));
+    read_repair_after_loss: verified(475, checked_with(read_all_write_one(), repaired()));
     /// read repair is asynchronous, so the register is not atomic: expects the new value and then the old one
     read_repair_not_atomic: violated(
-        13_597, "atomicity", 7,
+        14_734, "atomicity", 7,
         replicas(inversion(vec![Abd::repairing(ReadWrite::new(4, 2, 3).expect("they meet"), Id::from(0)); 4])),
     );
     /// read quorums are rows and write quorums are columns of a 2×2 grid
-    grid_quorums: verified(29_861, checked_with(two_by_two(), grid(owned(two_by_two()))));
+    grid_quorums: verified(36_515, checked_with(two_by_two(), grid(owned(two_by_two()))));
     /// a read contacts one process, and a write contacts all
-    read_one_write_all: verified(28_238, checked_with(read_one_write_all(), read_one(owned(read_one_write_all()))));
+    read_one_write_all: verified(116_921, checked_with(read_one_write_all(), read_one(owned(read_one_write_all()))));
     /// a write contacts one process, and a read contacts all
-    read_all_write_one: verified(5_237, checked_with(read_all_write_one(), write_one(owned(read_all_write_one()))));
+    read_all_write_one: verified(14_597, checked_with(read_all_write_one(), write_one(owned(read_all_write_one()))));
     /// a read needs process 2, and a write needs processes 1 and 2: a value that a read sees may not be on a write
     /// quorum yet
-    read_quorum_inside_write_quorum: verified(21_769, checked_with(one_of_two(), read_one(owned(one_of_two()))));
+    read_quorum_inside_write_quorum: verified(47_952, checked_with(one_of_two(), read_one(owned(one_of_two()))));
     /// any message may be duplicated at any time
     message_duplication: resizable(8_762, [PROCESSES], |[n]| checked(duplicating(owned(Majority::new(n)))));
     /// the writer restarts, possibly during a write, and writes another value; another process reads twice
@@ -145,22 +145,22 @@ systems! {
     /// as `restarted_writer`, but any process may restart
     any_process_restarts: verified(6_742_676, replicas(restarts(owned(three())))).slow();
     /// a message is lost, and a quorum is reached without it
-    message_loss: resizable(12_209, [PROCESSES], |[n]| checked(one_loss(owned(Majority::new(n)))));
+    message_loss: resizable(20_008, [PROCESSES], |[n]| checked(one_loss(owned(Majority::new(n)))));
     /// the network partitions and heals
-    partition: verified(11_508, checked(partition(owned(three()))));
+    partition: verified(22_383, checked(partition(owned(three()))));
     /// requests arrive while another is pending, and from processes that may not write
-    overlapping_requests: resizable(5_009, [PROCESSES], |[n]| checked(impatience(owned(Majority::new(n)))));
+    overlapping_requests: resizable(10_775, [PROCESSES], |[n]| checked(impatience(owned(Majority::new(n)))));
     /// fair-loss links with duplication: unanswered requests are retransmitted
     retransmission: verified(ASKS_AGAIN, checked(retransmitting::asks_again()));
     /// as `retransmission`, but the other process reads twice and any one may crash: requests are retransmitted to a
     /// recovered process
     retransmission_after_restart: verified(1_626, checked(retransmitting::asks_whoever_recovers()));
     /// one instance per key, dropped when idle: each operation starts a new instance, as a restarted process does
-    idle_instances_dropped: verified(3_836, checked(keyed::at_rest()));
+    idle_instances_dropped: verified(7_461, checked(keyed::at_rest()));
     /// one instance per key, on FIFO links: two writes and two reads, so that a read starts from a stored version
     idle_instance_overwritten: verified(15_926, checked(keyed::overwritten()));
     /// the regular register is not atomic: expects that a read returns an older value than the previous read
-    new_old_inversion: violated(2_514, "atomicity", 7, replicas(inversion(regular())));
+    new_old_inversion: violated(2_748, "atomicity", 7, replicas(inversion(regular())));
     /// two messages are lost: expects that an operation never completes
     two_losses_block_write: violated(22, "termination", 3, checked(two_losses(owned(three()))));
     /// two of three processes crash: expects that an operation never completes

@@ -39,19 +39,19 @@ const REWRITTEN: Scripts = &[&[Write(1), Write(2), Read]];
 
 systems! {
     /// five processes: one writes and then reads, and one is Byzantine
-    byzantine_write_then_read: verified(3_605, checked(lying(doing(safe(group(5)), ALONE))));
+    byzantine_write_then_read: verified(4_384, checked(lying(doing(safe(group(5)), ALONE))));
     /// as `byzantine_write_then_read`, but a different process reads, at any time
-    byzantine_concurrent_read: verified(132_227, checked(lying(doing(safe(group(5)), PAIR))));
+    byzantine_concurrent_read: verified(134_124, checked(lying(doing(safe(group(5)), PAIR))));
     /// three processes, none Byzantine; the reader restarts, with loss and duplication
     restarted_reader: verified(11_064, checked(restarted_reader(safe(group(3)))));
     /// as `byzantine_write_then_read`, with two writes
-    byzantine_two_writes: verified(26_586, checked(lying(doing(safe(group(5)), REWRITTEN))));
+    byzantine_two_writes: verified(35_655, checked(lying(doing(safe(group(5)), REWRITTEN))));
     /// as `byzantine_write_then_read`, but the read comes first, on FIFO links: both operations eventually complete
     read_before_first_write: verified(
         985, checked(live(lying(doing(safe(group(5)), &[&[Read, Write(1)]])).network(Network::fifo()))),
     );
     /// three processes, none Byzantine; the writer reads its own writes, whose values decrease
-    decreasing_values: verified(1_233, checked(doing(safe(group(3)), &DESCENDING[..1])));
+    decreasing_values: verified(2_797, checked(doing(safe(group(3)), &DESCENDING[..1])));
     /// the writer of two processes restarts twice, and writes and reads after each restart
     restarted_writer: verified(254, checked(resumes(restarted_writer(safe(group(2))))));
     /// a request arrives while another is pending
@@ -65,7 +65,7 @@ systems! {
         lying(doing(regular(group(5)), &[&[Write(1), Write(2)], &[Read]])).network(Network::fifo()),
     );
     /// one of four processes is Byzantine: expects that a read returns its forged value
-    one_byzantine_of_four_forges_value: violated(849, "safeness", 5, lying(doing(safe(group(4)), PAIR)));
+    one_byzantine_of_four_forges_value: violated(777, "safeness", 5, lying(doing(safe(group(4)), PAIR)));
     /// a writer and two readers make random operations, and one of five processes is Byzantine, with duplication
     soak: soak(checked(lying(runs::soak(safe(group(5)), 1))).network(soak::duplicating()));
     /// a writer and two readers make random operations, with restarts, loss and duplication; safety only

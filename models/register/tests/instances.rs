@@ -10,7 +10,8 @@ use synod_models_register::{abd, atomic, operating};
 #[test]
 fn dropping_idle_instances_does_not_change_the_state_count() {
     let register = operating(atomic(abd::owned(Majority::new(3))), 0, &[Write(1)]);
-    let states = check(&operating(register, 1, &[Read, Read])).verified().unique;
+    // The pinned system has invariants that read the messages in flight, so it keeps the dead ones.
+    let states = check(&operating(register, 1, &[Read, Read]).without_reduction()).verified().unique;
     let algorithms = algorithms();
     let systems = algorithms.iter().find(|algorithm| algorithm.name == "abd").map(|abd| &abd.systems);
     let at_rest = systems.and_then(|systems| systems.iter().find(|case| case.name == "idle_instances_dropped"));

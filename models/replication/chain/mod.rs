@@ -40,7 +40,7 @@ systems! {
     /// a live member that serves no reads is removed from the view, and rejoins
     removed_member_rejoins: verified(6_904, settled(changing(process, &[&[1], &[1, 0]], READERS)));
     /// the tail restarts, is removed, and joins an older view through a retransmission
-    tail_restarts_in_stale_view: verified(17_580, safe(restarting(over_links(), &[&[0, 1]])));
+    tail_restarts_in_stale_view: verified(12_180, safe(restarting(over_links(), &[&[0, 1]])));
     /// a client has two open writes while the members swap roles
     pipelined: verified(5_209, settled(scenarios::pipelined(process)));
     /// the members swap roles and swap back, so that one view change overtakes another

@@ -76,7 +76,7 @@ systems! {
     disk_full: verified(90, ending(at_server(1, &[ServerInput::Fill], Setup::patient(2).system(ONE)))
         .sometimes("an append fails").history(|history| history.errors.contains(&Error::Full)));
     /// a replica reports a full disk to a master that has restarted and does not know it yet; safety only
-    disk_full_during_master_restart: verified(199, full_during_restart());
+    disk_full_during_master_restart: verified(136, full_during_restart());
     /// a push over a slow link takes longer than the client's timeout, but advances
     slow_link: verified(26, without_retries(live(1, Setup { push_units: 3, ..Setup::patient(2) }.system(ONE))));
     /// the clock of the primary, and then that of one master of three, is far ahead
@@ -86,9 +86,9 @@ systems! {
     stopped_clock_outvoted: verified(2_718, recovering(
         Setup { master_clock: |_| Some(after(0)), ..Setup::timed(3) }.system(ONE).crash_stop(among(2..=2))));
     /// the primary's lease ends unless its heartbeat has it extended; safety only
-    lease_expires: verified(1_383, succeeding(2, expiring()));
+    lease_expires: verified(1_171, succeeding(2, expiring()));
     /// the primary is suspected falsely, and is replaced once its lease has expired; safety only
-    primary_replaced: verified(18_708,
+    primary_replaced: verified(10_520,
         succeeding(2, at_server(1, &[ServerInput::Clock(1)], at_server(2, &[ServerInput::Clock(1)], suspected(TWO)))));
     /// any chunk server crashes, with synchronous timeouts
     chunk_server_crashes: verified(5_308, recovering(Setup::timed(3).system(ONE).crash_stop(among(1..=3))));
@@ -108,16 +108,16 @@ systems! {
     /// one message is lost
     message_loss: verified(1_773, live(1, Setup::timed(2).system(ONE).network(network().loss(1))));
     /// the primary is suspected falsely, and reports its replica after it has become stale; safety only
-    stale_replica: verified(57_199, succeeding(2, at_server(2, &[ServerInput::Heartbeat], suspected(TWO))));
+    stale_replica: verified(40_659, succeeding(2, at_server(2, &[ServerInput::Heartbeat], suspected(TWO))));
     /// a message is duplicated, and a replica is damaged; safety only
     duplication_and_corruption: verified(
-        9_596, succeeding(1, damaged(Setup::new(2).system(ONE).network(network().duplication(1)))),
+        5_779, succeeding(1, damaged(Setup::new(2).system(ONE).network(network().duplication(1)))),
     );
     /// disks are slow, the client times out at any time, and a chunk server restarts; safety only
-    slow_disks: verified(3_326,
+    slow_disks: verified(1_409,
         succeeding(1, crashing(1, Setup { slow_disks: true, ..Setup::new(2) }.retrying().system(ONE))));
     /// the master crashes at any time, and the client times out; safety only
-    master_crashes: verified(5_762, succeeding(1,
+    master_crashes: verified(3_972, succeeding(1,
         crashing(0, at_server(1, &[ServerInput::Heartbeat], Setup::new(2).degraded().retrying().system(ONE)))));
     /// a client restarts during or between two changes of the namespace, on fair-loss links
     client_restarts: verified(228, client_restarts());
@@ -138,13 +138,13 @@ systems! {
     append_leaves_padding: violated(19, "a file has no padding", 13, every_replica("a file has no padding",
         |cells| !cells.contains(&None), Setup::new(2).system(&[&[APPEND, LARGE]])));
     /// a client reads through its cache: expects that it misses a record, because its replica has become stale
-    stale_read: violated(2_968, FRESH, 28, suspected(&[&[APPEND, READ, READ], &[APPEND]]));
+    stale_read: violated(2_005, FRESH, 28, suspected(&[&[APPEND, READ, READ], &[APPEND]]));
     /// two clients write the same two chunks: expects that each chunk ends up with another client's data
     no_order_across_chunks: violated(232, "writes are totally ordered across chunks", 24, across_chunks());
     /// the primary acknowledges before the secondaries have applied: expects that a replica lacks the record
     early_ack_not_durable: violated(16, DURABLE, 9, Setup { early: true, ..Setup::new(2) }.system(ONE));
     /// the old primary's clock is outside its bound: expects two primaries
-    slow_clock_two_primaries: violated(955, "a chunk has at most one primary", 16, suspected(TWO)
+    slow_clock_two_primaries: violated(632, "a chunk has at most one primary", 16, suspected(TWO)
         .always("a chunk has at most one primary").processes(|all| properties::has_one_primary(&all, |_, _| true)));
     /// three clients make random operations of every kind on four chunk servers, with false suspicions, slow, full and
     /// damaged disks, restarts and unbounded delays

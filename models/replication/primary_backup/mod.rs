@@ -42,7 +42,7 @@ systems! {
     /// a live member that serves no reads is removed from the view, and rejoins
     removed_member_rejoins: verified(10_111, settled(changing(process, &[&[0], &[0, 1]], READERS)));
     /// the next primary restarts, is removed, and joins an older view through a retransmission
-    member_restarts_in_stale_view: verified(191_654, safe(restarting(over_links(), &[&[0, 1], &[1, 0]])));
+    member_restarts_in_stale_view: verified(90_719, safe(restarting(over_links(), &[&[0, 1], &[1, 0]])));
     /// a client has two open writes while the members swap roles
     pipelined: verified(7_580, settled(scenarios::pipelined(process)));
     /// the members swap roles and swap back, so that one view change overtakes another

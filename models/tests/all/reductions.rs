@@ -1,4 +1,4 @@
-//! The systems that drop dead messages, against their full searches; and the systems with parameters, at other sizes.
+//! The systems, against their searches without any reduction; and the systems with parameters, at other sizes.
 
 use synod::check::{Options, Report, Verdict};
 use synod_models::{Case, Explorable, algorithms, share};
@@ -30,21 +30,26 @@ fn compare(name: &str, case: &Case) -> (Report, Report) {
         if full.verdict != Verdict::Incomplete {
             assert_eq!((reduced.verdict, reduced.steps), (full.verdict, full.steps), "{name}: {}", full.name);
         }
+        if let (Some(reduced), Some(full)) = (&reduced.trace, &full.trace) {
+            assert!(case.orbits.is_some() || reduced == full, "{name}:\n{reduced}\n{full}");
+        }
     }
-    assert!(reduced.unique < full.unique, "{name}: nothing is dropped");
     (reduced, full)
 }
 
 #[test]
 fn dropping_dead_messages_changes_no_verdict() {
-    let drops = |case: &Case| case.system.assumptions().iter().any(|line| line.starts_with("dead messages"));
-    let small = Vec::from_iter(systems().filter(|(_, case)| drops(case) && case.unique <= REDUCED_MAX));
-    assert!(small.len() >= 5);
-    for (index, (name, case)) in small.into_iter().enumerate() {
+    // A normal form may be what makes a system finite.
+    let has_normal_form = |case: &Case| case.system.assumptions().iter().any(|line| line.contains("normal form"));
+    let small = systems().filter(|(_, case)| case.unique <= REDUCED_MAX && !has_normal_form(case));
+    let mut smaller = 0;
+    for (index, (name, case)) in small.enumerate() {
         if case.unique <= REDUCED_OF_ALL || share::is_due(index) {
-            compare(&name, &case);
+            let (reduced, full) = compare(&name, &case);
+            smaller += usize::from(case.orbits.is_none() && reduced.unique < full.unique);
         }
     }
+    assert!(smaller >= 50, "only {smaller} systems are reduced");
 }
 
 #[test]

@@ -39,12 +39,17 @@ fn symmetry_classes_cover_all_states() {
         if orbits > STATES_MAX {
             continue;
         }
-        let one_by_one = case.system.check_every_state(&Options::default()).expect("it is well declared");
-        assert_eq!((one_by_one.verdict, one_by_one.unique), (Verdict::Verified, orbits), "{name}");
-        assert_eq!((one_by_one.interchangeable, one_by_one.depth), (0, in_classes.depth), "{name}");
+        let options = Options { max_states: Some(STATES_MAX), ..Options::default() };
+        let one_by_one = case.system.check_every_state(&options).expect("it is well declared");
+        // That search also keeps the dead messages, so the two have the same states only if there are none.
+        assert!(one_by_one.unique >= orbits && one_by_one.verdict != Verdict::Violated, "{name}: {one_by_one}");
         for (alone, class) in one_by_one.properties.iter().zip(&in_classes.properties) {
-            assert_eq!((alone.name, alone.steps), (class.name, class.steps), "{name}");
+            assert!(alone.verdict == Verdict::Incomplete || alone.steps == class.steps, "{name}: {}", alone.name);
         }
+        if one_by_one.unique > orbits {
+            continue;
+        }
+        assert_eq!((one_by_one.interchangeable, one_by_one.depth), (0, in_classes.depth), "{name}");
         if orbits <= STATES_MAX_OF_STATERIGHT {
             let (unique, _) = case.system.counts_only().count_with_stateright(StaterightChecker::Bfs);
             assert_eq!(unique, orbits, "{name}");

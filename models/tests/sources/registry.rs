@@ -2,9 +2,10 @@
 
 use super::{first_file, read};
 use std::collections::BTreeSet;
+use synod::check::Options;
 use synod::system::Kind;
 use synod_models::conformance::{Instance, Manifest};
-use synod_models::{Algorithm, Expectation, algorithms, showcase};
+use synod_models::{Algorithm, Expectation, Explorable, algorithms, showcase};
 use synod_models_harness::{EXCEPTIONS, PROBLEMS};
 
 /// A property that holds because nothing happens is a failure.
@@ -75,7 +76,8 @@ fn stateright_s_explorer_opens_a_small_system_of_at_least_three_processes() {
     let mut smaller = Vec::new();
     for algorithm in algorithms() {
         let case = showcase::of(&algorithm).unwrap();
-        let is_small = showcase::unreduced_states(case).is_some_and(|states| states < 70_000);
+        let options = Options { max_states: Some(70_000), ..Options::default() };
+        let is_small = case.system.check_every_state(&options).unwrap().limit.is_none();
         assert!(is_small && case.expects == Expectation::Verified, "{}/{}", algorithm.name, case.name);
         smaller.extend((case.system.process_count() < 3).then_some(algorithm.name));
     }

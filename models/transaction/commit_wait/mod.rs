@@ -63,7 +63,7 @@ systems! {
     /// a snapshot finds that a key was removed, and a later snapshot may have a smaller timestamp
     snapshot_of_removed_key: verified(1_399, two_versions(Transaction::default().write(0, None)));
     /// a key is overwritten, versions are kept briefly, and a shard's reading goes back; a read may be late
-    old_versions_discarded: verified(2_865, retention());
+    old_versions_discarded: verified(2_737, retention());
     /// a transaction is refused if its reading ends before it begins, or if it writes and spans shards
     invalid_requests: verified(48, refusals());
     /// a clock lags by more than its error bound: expects that a read misses a completed write

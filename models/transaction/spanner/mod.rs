@@ -124,7 +124,7 @@ systems! {
     );
     /// any process restarts during a commit on two shards and a read under their leases; any message may be lost
     restarts: verified(
-        4_925,
+        4_252,
         single(2, &[&[update(&[], &[0, 1], &[2])], &[snapshot(&[0, 1], &[6])]], None)
             .network(Network::unordered().loss(Limit::Unlimited))
             .firings(0)
@@ -309,7 +309,7 @@ systems! {
     );
     /// the leader restarts, and its log then applies the inputs of its earlier incarnation
     input_applied_after_restart: verified(
-        10_982,
+        9_853,
         write_and_read(Behavior::DelaysInputs, 1, |_| leader(None))
             .network(Network::unordered().loss(Limit::Unlimited))
             .script(0, readings(&[1]))

@@ -33,11 +33,11 @@ systems! {
     /// both shards write a key if it is empty, and one then reads it
     no_lost_update: verified(117, progressing(checked(scalable(InOrder), lost_update())));
     /// one shard writes both keys and the other reads them, with loss, duplication and one restart
-    recovers: verified(1_327, recovering(checked(reference(InOrder), torn_read())));
+    recovers: verified(1_046, recovering(checked(reference(InOrder), torn_read())));
     /// as `no_lost_update`, with the faults of `recovers`: a shard may refuse a transaction and then forget the refusal
-    refusal_lost_in_restart: verified(2_005, recovering(checked(scalable(InOrder), lost_update())));
+    refusal_lost_in_restart: verified(1_541, recovering(checked(scalable(InOrder), lost_update())));
     /// as `recovers`, with a lock table and the scalable commit: the state count is equal
-    lock_table_recovers: verified(1_327, recovering(checked(scalable(InOrder), torn_read())));
+    lock_table_recovers: verified(1_046, recovering(checked(scalable(InOrder), torn_read())));
     /// five transactions use two keys on each shard, remove one, and fail an expectation
     two_keys_per_shard: verified(5_120, live(progressing(checked(reference(InOrder), two_keys()))));
     /// as `two_keys_per_shard`, with a lock table
@@ -71,7 +71,7 @@ systems! {
     /// a coordinator without a shard writes to two shards while another reads them, and one of the three processes
     /// restarts
     three_processes_restart: verified(
-        6_447, recovering(checked(vec![with_table(InOrder); 3], super::runs::remote_torn_read())),
+        5_033, recovering(checked(vec![with_table(InOrder); 3], super::runs::remote_torn_read())),
     );
     /// three processes submit random transactions to two shards, with restarts, loss and duplication
     soak: soak(soak::patching(properties::soaked(with_table(InOrder))));

@@ -25,6 +25,8 @@ pub(super) struct Common<'a> {
     pub threads: usize,
     /// Whether the states just outside the state constraints are left unchecked.
     pub skips_boundary: bool,
+    /// The number of states that the search must have expanded before a [refutation](super::treatment) ends it.
+    pub least_states: usize,
     pub barrier: Barrier,
     /// Whether a thread has found the table full: all threads stop until the table has grown.
     pub is_full: AtomicBool,
@@ -35,7 +37,7 @@ pub(super) struct Common<'a> {
     /// The state count at the last query of memory usage, and its result.
     answer: Mutex<(usize, Option<u64>)>,
     budget: Budget,
-    started: Instant,
+    pub started: Instant,
     pub reporter: Reporter,
 }
 
@@ -47,6 +49,7 @@ impl<'a> Common<'a> {
             options,
             threads,
             skips_boundary: false,
+            least_states: 0,
             barrier: Barrier::new(threads),
             is_full: AtomicBool::new(false),
             states: AtomicUsize::new(0),

@@ -59,10 +59,10 @@ struct Planned {
 }
 
 impl<'a> Direct<'a> {
-    /// Returns `None` if the steps of a system with these rules are not local. Dropping dead messages is not.
-    pub fn new(rules: &'a Rules) -> Option<Self> {
-        (rules.has_local_steps() && rules.dead.is_none() && rules.processes <= PROCESSES_MAX).then(|| Direct {
-            moves: Moves::new(rules),
+    /// Returns `None` if the steps of a system with these rules are not local.
+    pub fn new(rules: &'a Rules, cells: &Interned<'a>) -> Option<Self> {
+        (rules.has_local_steps() && rules.processes <= PROCESSES_MAX).then(|| Direct {
+            moves: Moves::new(rules, cells.consumes()),
             processes: rules.processes as u8,
             is_set: rules.network.is_set(),
             is_fifo: rules.network.is_fifo(),
@@ -278,7 +278,7 @@ impl<'a> Direct<'a> {
     /// Performs step `which` of the [planned](Direct::plan) ones, and adds its successor to `mail` unless that is the
     /// state itself. Returns the move, and whether it changed the state.
     #[inline(always)]
-    pub fn perform(&self, which: usize, mail: &mut Mail) -> (&Move, bool) {
+    pub fn perform(&self, cells: &mut Interned<'a>, which: usize, mail: &mut Mail) -> (&Move, bool) {
         let Planned { index, place, history } = self.planned[which];
         let taken = self.moves.get(index);
         let (sent, processes) = (self.moves.sent(taken), usize::from(self.processes));
@@ -295,19 +295,43 @@ impl<'a> Direct<'a> {
                 }
                 row[processes] = history;
                 taken.spent.write(&mut row[processes + 1..]);
-                let (messages, place) = (&mut row[first..], taken.takes.then_some(place as usize));
-                let (count, has_added) = match taken.process {
+                let (header, messages) = row.split_at_mut(first);
+                let place = taken.takes.then_some(place as usize);
+                let (mut count, mut has_added) = match taken.process {
                     _ if self.is_set => self.write_set(messages, place, sent),
                     Some((id, _)) if taken.discards => {
                         self.send(self.write_list_without_receiver(messages, id), messages, sent)
                     }
                     _ => self.send(self.write_list(messages, place), messages, sent),
                 };
+                if taken.affected != 0 {
+                    count = match self.is_set {
+                        true => cells.drop_from_set(&header[..processes], &mut messages[..count]),
+                        false => cells.drop_from_list(&header[..processes], &mut messages[..count], taken.affected),
+                    };
+                    // A step that only sends dead messages changes nothing.
+                    has_added =
+                        has_changed || messages[..count] != self.words[self.first.into()..][..self.flying.into()];
+                }
                 has_changed |= has_added;
                 has_changed.then_some(first + count)
             },
         );
         (taken, has_changed)
+    }
+
+    /// Returns whether step `which` changes only the messages in flight, and sends one that its receiver ignores. It
+    /// may then be no [progress](Rules::is_progress).
+    pub fn may_be_idle(&self, cells: &mut Interned<'a>, which: usize) -> bool {
+        let Planned { index, history, .. } = self.planned[which];
+        let taken = self.moves.get(index);
+        let processes = &self.words[..self.processes.into()];
+        !taken.changes
+            && history == self.words[processes.len()]
+            && self.moves.sent(taken).iter().any(|envelope| {
+                let (_, to) = cells.ends(envelope);
+                processes.get(to).is_some_and(|receiver| cells.would_ignore(to, &(*receiver).into(), envelope))
+            })
     }
 
     /// Writes the current set without `taken` and with `sent`. Returns its number of words, and whether a message is

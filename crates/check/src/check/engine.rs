@@ -5,14 +5,19 @@ use super::assumptions::UNREAD_HISTORY;
 use super::common::Common;
 use super::findings::Findings;
 use super::options::Options;
+use super::quotient::Auditor;
 use super::refused::refuse;
-use super::report::{Report, Walks, overall};
+use super::report::{Limit, Report, Walks, overall};
 use super::selection::{Scope, Selection};
 use super::share::{Explored, Share};
 use super::source::Source;
-use super::{boundary, determinism, goals, livelock, liveness, quotient, swarm, walk};
+use super::{boundary, determinism, goals, livelock, liveness, quotient, swarm, treatment, walk, witnesses};
 use crate::system::Kind;
 use synod_platform::time::Instant;
+
+/// The first search expands this many states before it gives way to a better one. Further breaches turn up meanwhile,
+/// each of which would otherwise cost another search.
+const FIRST_STATES: usize = 1 << 12;
 
 pub(super) fn explore(source: &dyn Source, options: &Options, scope: &Scope, skips_boundary: bool) -> Report {
     search(source, options, scope, skips_boundary).2
@@ -37,26 +42,54 @@ fn search<'a>(
 ) -> (Common<'a>, Explored, Report) {
     refuse_nonsense(source);
     let started = Instant::now();
-    let mut common = Common::new(source, options, options.thread_count());
-    common.skips_boundary = skips_boundary;
-    let selection = Selection::apply(scope, &mut common.conditions);
-    let explored = common.explore(&selection);
-    let report = report(&common, &selection, &explored, started);
-    (common, explored, report)
+    let mut least_states = FIRST_STATES;
+    loop {
+        let postponed = treatment::prepare_search(source);
+        let mut common = Common::new(source, options, options.thread_count());
+        common.started = started;
+        common.skips_boundary = skips_boundary;
+        common.least_states = least_states;
+        let selection = Selection::apply(scope, &mut common.conditions);
+        let selection = selection.retain(&mut common.conditions, &|property| !postponed.contains(&property));
+        let explored = common.explore(&selection);
+        if !must_repeat(&common, &explored) {
+            let mut report = report(&common, &selection, &explored, started);
+            if !postponed.is_empty() {
+                witnesses::add(&mut report, &common, &explored, scope, &postponed);
+            }
+            return (common, explored, report);
+        }
+        // Each search is at least twice as large as the last, unless it is complete.
+        least_states = least_states.max(2 * explored.shares.iter().map(|share| share.orbits.0).sum::<usize>());
+        Auditor::new(source).expect("only a source with dead messages is searched again").revise();
+    }
+}
+
+/// Returns whether a search has treated ignored messages in a way that could make its report wrong.
+fn must_repeat(common: &Common<'_>, explored: &Explored) -> bool {
+    // A search that has run out of time or room claims only that the states it has found are reachable.
+    let claims_little = common.limit().is_some_and(|limit| limit != Limit::Depth)
+        && !explored.shares.iter().any(|share| share.has_violation(&common.conditions.properties));
+    treatment::is_outdated(common.source) || (treatment::is_refuted(common.source) && !claims_little)
 }
 
 pub(super) fn explore_at_random(source: &dyn Source, options: &Options, scope: &Scope, walks: Walks) -> Report {
     refuse_nonsense(source);
     let started = Instant::now();
+    treatment::prepare_sampling(source);
     let mut common = Common::new(source, options, 1);
     let selection = Selection::apply(scope, &mut common.conditions);
-    let (explored, walked) = walk::walk(&common, &selection, walks);
-    Report { walked: Some(walked), ..report(&common, &selection, &explored, started) }
+    let (explored, mut walked) = walk::walk(&common, &selection, walks);
+    let report = report(&common, &selection, &explored, started);
+    treatment::prepare_search(source);
+    walked.has_dead_messages = walk::has_dead_messages(source, &explored.visited);
+    Report { walked: Some(walked), ..report }
 }
 
 pub(super) fn explore_in_swarm(source: &dyn Source, options: &Options, scope: &Scope, searches: Walks) -> Report {
     refuse_nonsense(source);
     let started = Instant::now();
+    treatment::prepare_sampling(source);
     let mut common = Common::new(source, options, options.thread_count());
     let selection = Selection::apply(scope, &mut common.conditions);
     let swarm::Swarmed { explored, walked, states } = swarm::swarm(&common, &selection, searches);

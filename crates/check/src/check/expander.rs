@@ -6,7 +6,7 @@ use super::direct::Direct;
 use super::interned::Interned;
 use super::judge::{Judge, Unchecked};
 use super::origins::Origins;
-use super::quotient::{Ground, Quotient};
+use super::quotient::{Auditor, Ground, Quotient};
 use super::rows::{Mail, Quad, Row};
 use super::selection::Selection;
 use super::source::{NumberedStep, Numbers, Source};
@@ -50,6 +50,7 @@ pub(super) struct Expander<'a> {
     pub codec: Codec,
     judge: Judge<'a>,
     quotient: Option<Quotient<'a>>,
+    auditor: Option<Auditor<'a>>,
     /// The current state, if it is decoded.
     pub state: Numbers,
     is_decoded: bool,
@@ -70,6 +71,7 @@ impl<'a> Expander<'a> {
     pub fn new(source: &'a dyn Source) -> Self {
         let rules = source.rules();
         let conditions = source.conditions();
+        let cells = Interned::new(source).reduced();
         Expander {
             rules,
             source,
@@ -79,10 +81,10 @@ impl<'a> Expander<'a> {
             origins: None,
             excluded: Excluded::default(),
             defers_constraints: false,
-            cells: Interned::new(source).reduced(),
             codec: Codec::new(rules),
             judge: Judge::new(source, &conditions),
             quotient: Quotient::new(source),
+            auditor: cells.dead.as_ref().and_then(|_| Auditor::new(source)),
             state: Numbers::blank(),
             is_decoded: false,
             next: Numbers::blank(),
@@ -90,7 +92,8 @@ impl<'a> Expander<'a> {
             here: Row::default(),
             row: Row::default(),
             shuffle: None,
-            direct: Direct::new(rules),
+            direct: Direct::new(rules, &cells),
+            cells,
             expanded: 0,
             spare: None,
         }
@@ -104,7 +107,7 @@ impl<'a> Expander<'a> {
 
     /// Writes the rows of the states themselves, instead of the representatives of their classes.
     pub fn without_classes(self) -> Self {
-        Expander { quotient: None, ..self }
+        Expander { quotient: None, auditor: None, ..self }
     }
 
     /// Evaluates only the selected properties. The others hold.
@@ -182,9 +185,14 @@ impl<'a> Expander<'a> {
         self.row != self.here
     }
 
-    /// Tests the declared reduction on the current state, and returns the number of states that the current one
-    /// represents.
+    /// Tests the reductions on the current state, and returns the number of states that the current one represents.
     pub fn watch(&mut self, quiescent: bool) -> u128 {
+        if let (Some(auditor), Some(dead)) = (&mut self.auditor, &mut self.cells.dead) {
+            match self.is_decoded {
+                true => auditor.audit(&self.state.processes, dead),
+                false => auditor.audit(&self.here[..self.rules.processes], dead),
+            }
+        }
         if self.quotient.is_some() {
             self.decode();
         }
@@ -340,9 +348,13 @@ impl<'a> Expander<'a> {
             _ => (steps, false),
         };
         let (mut taken, mut quiescent) = ((steps - kept) as u64, !skips_due);
+        let mut is_doubtful = self.rules.has_fair_loss();
         for which in 0..kept {
-            let (performed, changed) = direct.perform(which, mail);
-            quiescent &= !(changed & performed.is_due);
+            let (performed, changed) = direct.perform(cells, which, mail);
+            if quiescent & changed & performed.is_due {
+                quiescent = direct.may_be_idle(cells, which);
+                is_doubtful = true;
+            }
             let mut fate = if changed { Fate::Written } else { Fate::Same };
             if changed && (has_cuts || quotient.is_some()) {
                 let (row, processes) = (mail.last(), self.rules.processes);
@@ -376,11 +388,9 @@ impl<'a> Expander<'a> {
             taken += u64::from(fate != Fate::LeftOut);
             note(&performed.step, fate);
         }
-        if quiescent && self.rules.has_fair_loss() {
+        if quiescent && is_doubtful {
             self.decode();
-            self.steps.clear();
-            self.rules.enabled(&mut self.cells, &self.state, &mut self.steps);
-            quiescent = self.rules.nothing_keeps_coming(&mut self.cells, &self.state, &self.steps);
+            quiescent = self.rules.quiescent(&mut self.cells, &self.state);
         }
         (taken, quiescent)
     }
@@ -396,7 +406,9 @@ impl<'a> Expander<'a> {
         let (mut taken, mut quiescent) = (0, true);
         for enabled in &steps {
             let changed = self.perform(enabled);
-            quiescent &= !(changed && enabled.duty == Duty::Due);
+            if quiescent && changed && enabled.duty == Duty::Due {
+                quiescent = !self.rules.is_progress(&mut self.cells, &self.state, &self.next);
+            }
             if changed && !self.defers_constraints() && !self.next_is_explored() {
                 if let Some(boundary) = &mut self.boundary
                     && self.excluded.insert(&self.row)

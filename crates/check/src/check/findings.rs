@@ -83,10 +83,8 @@ impl Findings<'_> {
         }
     }
 
-    /// Returns the first level with a state that decides a property: the length of a shortest run to it.
     fn level(&self, index: usize) -> Option<usize> {
-        let levels = self.explored.shares.iter().filter_map(|share| share.decided[index].as_ref());
-        levels.map(|(level, _)| *level).min()
+        self.explored.deciding_level(index)
     }
 
     fn trace(&self, index: usize) -> Option<Trace> {

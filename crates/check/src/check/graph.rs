@@ -16,7 +16,8 @@ use std::ops::Range;
 ///
 /// States are numbered in the order in which they are found, from 0 for the initial one. Expanding them in that order
 /// is a breadth-first search. The graph has the steps of the [stateright model](stateright::Model), in the same order:
-/// it obeys the state constraints, and ignores properties and reductions.
+/// it obeys the state constraints, and ignores properties and reductions. It omits only the
+/// [unnoticed](AnySystem::is_unnoticed) deliveries, whose messages stay in flight.
 ///
 /// ```
 /// # use synod::broadcast::{Broadcast, best_effort::BestEffort};

@@ -8,7 +8,7 @@
 //! performed without another lookup. Data about a single process or message is indexed by its ID. Only reactions, which
 //! depend on two IDs, need a hash table.
 
-use super::dead::Dead;
+use super::dead::{Dead, Status};
 use super::determinism;
 use super::hash::Map;
 use super::memo::{Memo, Pairs};
@@ -40,6 +40,8 @@ pub(super) struct Interned<'s> {
     lies: Map<(usize, u32), Arc<[u32]>>,
     /// Drops dead messages after each step, if these cells are [reduced](Interned::reduced).
     pub dead: Option<Dead<'s>>,
+    /// Whether a delivery that only consumes an ignored message is a step.
+    pub consumes: bool,
 }
 
 /// An outcome. The outcomes of one reaction are adjacent.
@@ -71,12 +73,24 @@ impl<'s> Interned<'s> {
             ticked: Map::default(),
             lies: Map::default(),
             dead: None,
+            consumes: false,
         }
     }
 
-    /// Makes steps drop the messages that the source declares dead, and keep the history only if it is read.
+    /// Makes steps [treat](super::treatment) ignored messages as the current search does, and keep the history only if
+    /// it is read.
     pub fn reduced(self) -> Self {
-        Interned { dead: Dead::new(self.source), records_history: self.source.records_history(), ..self }
+        Interned {
+            dead: Dead::new(self.source),
+            consumes: self.source.dead_messages().is_some_and(|drops| drops.treatments().current().consumes),
+            records_history: self.source.records_history(),
+            ..self
+        }
+    }
+
+    /// Returns whether the system has interchangeable processes.
+    pub fn is_symmetric(&self) -> bool {
+        self.source.reduction().interchangeable() > 0
     }
 
     /// Returns the number of the observations in an outcome.
@@ -247,6 +261,15 @@ impl Cells for Interned<'_> {
     }
 
     #[inline]
+    fn consumes(&self) -> bool {
+        self.consumes
+    }
+
+    fn is_dead(&mut self, id: usize, process: &u32, envelope: &u32) -> bool {
+        self.status(id, *process, *envelope) != Status::Alive
+    }
+
+    #[inline]
     fn outcome(&self, reaction: &u32, which: usize) -> Option<Outlook<u32>> {
         let first = *reaction as usize;
         if which > 0 && self.outcomes[first + which - 1].last {
@@ -277,9 +300,7 @@ impl Cells for Interned<'_> {
     }
 
     fn drop_dead_messages(&mut self, state: &mut Numbers) {
-        if let Some(dead) = &mut self.dead {
-            dead.drop_from(state);
-        }
+        self.drop_from_state(state);
     }
 }
 

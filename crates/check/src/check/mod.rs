@@ -43,7 +43,8 @@
 //!
 //! With [interchangeable] processes or a [normal form], each state is replaced by its class representative, and the
 //! declaration is validated during the search. A counterexample is then rebuilt from the initial state, so it is a run
-//! of the unreduced system. The same holds where [dead messages](crate::system::System::dead_messages) are dropped.
+//! of the unreduced system. The same holds for [dead messages](crate::system::System::dead_messages), which the search
+//! drops without a declaration.
 //!
 //! Counts, verdicts and counterexamples do not depend on threads, hash seeds or build flags. A search that finds a
 //! violation finishes its breadth-first level, and reports the shortest counterexample that is least in step order.
@@ -62,6 +63,7 @@ mod conditions;
 mod conjuncts;
 mod cover;
 mod dead;
+mod declared;
 mod determinism;
 mod direct;
 mod engine;
@@ -101,12 +103,14 @@ mod subject;
 mod swarm;
 mod trace;
 mod transitions;
+mod treatment;
 mod unread;
 mod vacuity;
 mod validate;
 mod verdicts;
 mod visited;
 mod walk;
+mod witnesses;
 
 pub use cover::Cover;
 pub use graph::{Edge, StateGraph};
@@ -278,7 +282,8 @@ impl<S: Subject + ?Sized> Check<'_, S> {
     /// as verified.
     ///
     /// Walks run on one thread, obey the limits in [`Options`], and keep all visited states in memory. If
-    /// [`Check::unique_states`] gives the total number of states, the report includes the fraction visited.
+    /// [`Check::unique_states`] gives the total number of states, the report includes the fraction visited, unless
+    /// the walks have met [dead messages](Walked::has_dead_messages).
     ///
     /// ```
     /// # use synod::broadcast::{Broadcast, best_effort::BestEffort};
@@ -314,7 +319,9 @@ impl<S: Subject + ?Sized> Check<'_, S> {
             Form::Actors(source) => explore_at_random(&*source, &self.options, &self.scope, walks),
             Form::Model(model) => model.decide(&self.options, &self.scope, Some(walks)),
         })?;
-        if let Some(total) = self.unique {
+        if let Some(total) = self.unique
+            && report.walked.is_some_and(|walked| !walked.has_dead_messages)
+        {
             assert!(report.unique <= total, "expected {total} states in all, but {report}");
             let walked = report.walked.as_mut().expect("it is the report of walks");
             walked.share = Some(report.unique as f64 / total as f64);

@@ -37,6 +37,8 @@ pub(super) struct Move {
     pub discards: bool,
     /// Whether the step changes a state, whatever its history and its other messages are.
     pub changes: bool,
+    /// The processes, as bits, whose messages may be dead after the step although they were not before.
+    pub affected: u64,
     pub is_due: bool,
     pub is_fault: bool,
     /// The process to which the step is [confined](Rules::confined_to), or [`UNCONFINED`].
@@ -83,6 +85,8 @@ pub(super) struct Context {
 /// One thread's cache of moves.
 pub(super) struct Moves<'a> {
     rules: &'a Rules,
+    /// Whether a delivery that only consumes an ignored message is a step.
+    consumes: bool,
     codec: Codec,
     contexts: Map<(SpentWords, u128), Context>,
     /// The latest context. Successive states often share it.
@@ -99,9 +103,10 @@ pub(super) struct Moves<'a> {
 }
 
 impl<'a> Moves<'a> {
-    pub fn new(rules: &'a Rules) -> Self {
+    pub fn new(rules: &'a Rules, consumes: bool) -> Self {
         Moves {
             rules,
+            consumes,
             codec: Codec::new(rules),
             contexts: Map::default(),
             latest: None,
@@ -127,7 +132,7 @@ impl<'a> Moves<'a> {
         let context = *self.contexts.entry(key).or_insert_with(|| {
             assert!(number >> (u64::BITS - 2 - Word::BITS - MESSAGE_BITS) == 0, "too many combinations of faults");
             self.codec.decode(row, &mut self.state);
-            Context { number, only_reactions: self.rules.only_reactions_are_steps(&self.state.spent) }
+            Context { number, only_reactions: !self.consumes && self.rules.only_reactions_are_steps(&self.state.spent) }
         });
         self.latest = Some((key, context));
         context
@@ -216,7 +221,11 @@ impl<'a> Moves<'a> {
         next.clone_from_state(state);
         next.network.clear();
         next.network.extend(message);
+        // Whether a sent message is dead depends on its receiver, which is no part of a move.
+        let dead = cells.dead.take();
         rules.perform_enabled(cells, next, enabled);
+        let drops = dead.as_ref().is_some_and(|dead| dead.drops_after(&next.spent));
+        cells.dead = dead;
         // The history is no part of a move: it follows from the observations.
         next.spent.observer_panicked = false;
         let stays = next.network.iter().position(|other| Some(*other) == message);
@@ -233,6 +242,16 @@ impl<'a> Moves<'a> {
             Owner::Process(id) => id,
             Owner::Network => unreachable!("no process reacts to a partition"),
         });
+        let affected = if !drops {
+            0
+        } else if enabled.step.is_fault() || cells.is_symmetric() {
+            // A fault may use up the budget for which dead messages were kept. And if a symmetry is false, which is
+            // tested later, a renaming may have made any message dead.
+            u64::MAX
+        } else {
+            let receivers = next.network.iter().map(|message| cells.ends(message).1);
+            receivers.chain(id).fold(0, |bits, id| bits | 1_u64.unbounded_shl(id as u32))
+        };
         let is_set = rules.network.is_set();
         let has_left =
             |id: usize| matches!(cells.standing(&next.processes[id]), Standing::Stopped | Standing::Byzantine);
@@ -247,6 +266,7 @@ impl<'a> Moves<'a> {
             spent: SpentWords::of(&next.spent),
             takes,
             changes: takes || next.processes != state.processes || next.spent != state.spent,
+            affected,
             is_due: enabled.duty == Duty::Due,
             is_fault: enabled.step.is_fault(),
             confined_to: rules

@@ -9,6 +9,7 @@
 //! is remembered for a state, and also if none is, as for the states that one thread takes over from another.
 //!
 //! The argument needs every intermediate state and fixed IDs, so it does not apply under a constraint or a reduction.
+//! Neither does it once a message was dropped: if that message is not dead, the order of the two steps matters.
 
 use super::rows::Word;
 use super::visited::{Place, parts};

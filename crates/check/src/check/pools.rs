@@ -6,16 +6,17 @@
 
 use super::conditions::Conditions;
 use super::determinism::Calls;
-use super::ledger::{Fact, Ledger};
+use super::ledger::{Fact, Ledgers};
 use super::pool::Pool;
 use super::refused::{refuse, unless_panics};
 use super::selection::Scope;
 use super::source::{Drops, Evaluator, NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Reduction, Source, Values};
+use super::treatment::Treatments;
 use super::{trace, unread};
 use crate::system::{
-    Behaviour, Cause, Chosen, Content, DeadMessages, Envelope, EnvelopeInWords, FairAction, Fairness, Global, Local,
-    LocalInWords, Mark, Outcome, Reads, Reduced, Rules, Seen, Sort, Standing, Step, Tick, Trace, Untyped, caught,
-    in_words, readable, reads_messages,
+    Behaviour, Cause, Chosen, Content, DeadMessages, Envelope, EnvelopeInWords, FairAction, Fairness, Global, Kind,
+    Local, LocalInWords, Mark, Outcome, Reads, Reduced, Rules, Seen, Sort, Standing, Step, Tick, Trace, Untyped,
+    caught, in_words, readable, reads_messages,
 };
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -30,12 +31,14 @@ pub(super) struct Pools {
     seen: Pool<dyn Content>,
     fair_actions: Pool<FairAction>,
     calls: Calls,
-    pub(super) ledger: Ledger,
+    pub(super) ledgers: Ledgers,
+    pub(super) treatments: Treatments,
     records_history: bool,
 }
 
 impl Pools {
     pub fn new(system: Arc<dyn Behaviour>) -> Self {
+        let has_finally = system.claims().iter().any(|claimed| claimed.kind == Kind::Finally);
         let pools = Pools {
             system,
             processes: Pool::new(),
@@ -45,7 +48,8 @@ impl Pools {
             seen: Pool::new(),
             fair_actions: Pool::new(),
             calls: Calls::default(),
-            ledger: Ledger::default(),
+            ledgers: Ledgers::default(),
+            treatments: Treatments::new(has_finally),
             records_history: true,
         };
         let nothing = pools.seen.number_shared(pools.system.nothing_seen());
@@ -78,16 +82,15 @@ impl Pools {
         }
     }
 
-    /// Evaluates a condition. Refuses the system if the condition could have seen that messages were dropped.
-    fn unaffected<T>(&self, condition: usize, evaluate: impl FnOnce() -> T) -> T {
-        let Some(DeadMessages { is_hidden: false, .. }) = self.rules().dead else { return evaluate() };
-        let (result, has_read) = reads_messages(evaluate);
-        if has_read {
-            let name = self.conditions().name(condition);
+    /// Records that a condition reads the messages in flight. Refuses the system if it could miss a declared dead one.
+    fn note_read(&self, condition: usize) {
+        let conditions = self.conditions();
+        if let Some(DeadMessages { is_hidden: false, .. }) = self.rules().dead {
+            let name = conditions.name(condition);
             let remedy = "remove .dead_messages, or add .hide_dead_messages() to let it see only the remaining ones";
             refuse(format!("{name} reads the messages in flight, but dead messages are dropped: {remedy}"), "");
         }
-        result
+        self.treatments.note_read(&conditions, condition);
     }
 }
 
@@ -113,7 +116,7 @@ impl Source for Pools {
     }
 
     fn dead_messages(&self) -> Option<&dyn Drops> {
-        self.rules().dead.is_some().then_some(self)
+        Some(self)
     }
 
     fn standings(&self, known: &mut Vec<Standing>) {
@@ -150,9 +153,13 @@ impl Source for Pools {
             ignored,
         };
         let outcomes: Vec<_> = outcomes.into_iter().map(numbered).collect();
-        if self.rules().dead.is_some() {
-            for outcome in outcomes.iter().filter(|outcome| outcome.process != before) {
-                self.ledger.report(Fact::Step { id, process: before, next: outcome.process });
+        for outcome in outcomes.iter().filter(|outcome| outcome.process != before) {
+            let step = Fact::Step { id, process: before, next: outcome.process };
+            if self.rules().dead.is_some() {
+                self.ledgers.declared.report(step);
+            }
+            if self.treatments.current().infers {
+                self.ledgers.inferred.report(step);
             }
         }
         outcomes
@@ -200,6 +207,7 @@ impl Source for Pools {
 
     fn evaluator(&self) -> Evaluator<'_> {
         let (mut processes, mut envelopes, mut histories) = (Vec::new(), Vec::new(), Vec::new());
+        let mut has_read = vec![false; self.conditions().reads.len()];
         Box::new(move |condition, reads, state| {
             let (read_processes, read_messages): (&[u32], &[u32]) = match reads {
                 Reads::History => (&[], &[]),
@@ -216,7 +224,11 @@ impl Source for Pools {
                 history: &*histories[state.history as usize],
                 spent: &state.spent,
             };
-            self.unaffected(condition, || caught(|| self.system.holds(condition, seen)))
+            let (result, reads_now) = reads_messages(|| caught(|| self.system.holds(condition, seen)));
+            if reads_now && !std::mem::replace(&mut has_read[condition], true) {
+                self.note_read(condition);
+            }
+            result
         })
     }
 

@@ -201,7 +201,8 @@ mod tests {
 
     fn remark(system: &System<Ticking>) -> String {
         let options = Options::default().max_steps(200);
-        let source = Pools::new(system.erased());
+        let source = Pools::new(system.clone().without_reduction().erased());
+        crate::check::treatment::prepare_search(&source);
         let common = Common::new(&source, &options, 1);
         common.explore(&all_properties(&common));
         common.reporter.remark(&source, 10, 201, 201)

@@ -329,7 +329,10 @@ pub struct Walked {
     pub ended: u64,
     /// The number of steps of the longest walk.
     pub longest: usize,
-    /// The fraction of all states that was visited, from 0 to 1, if the total is known.
+    /// Whether the walks have visited states with ignored messages in flight. An exhaustive search drops those that are
+    /// dead, so the two numbers of states are then not comparable.
+    pub has_dead_messages: bool,
+    /// The fraction of all states that was visited, from 0 to 1, if the total is known and comparable.
     pub share: Option<f64>,
 }
 

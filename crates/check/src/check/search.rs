@@ -30,6 +30,7 @@ use super::report::Limit;
 use super::rows::{Mail, Quad};
 use super::selection::Selection;
 use super::share::{Explored, Share};
+use super::treatment;
 use super::visited::{PIECE, Place, Visited};
 use crate::system::Kind;
 use std::ops::Range;
@@ -39,6 +40,9 @@ const NEW: u32 = 1;
 const STOP: u32 = 2;
 const FULL: u32 = 4;
 const DECISIVE: u32 = 8;
+const OUTDATED: u32 = 16;
+const ASSUMED: u32 = 32;
+const REFUTED: u32 = 64;
 
 /// The number of states between two checks of the limits by a thread.
 const ROUND_STATES: usize = 1 << 12;
@@ -60,6 +64,9 @@ struct Decisions<'a> {
     selection: &'a Selection,
     /// For each property, and then for "no panic", the first level with a state that decides it.
     levels: Vec<AtomicUsize>,
+    /// The number of states that were expanded up to the last even level, and up to the last odd one. A thread is at
+    /// most one level ahead of another, so all threads read the same number at the end of a level.
+    expanded: [AtomicUsize; 2],
 }
 
 impl Decisions<'_> {
@@ -85,7 +92,7 @@ impl Common<'_> {
     /// When a thread panics. Panics of handlers, observers and properties are findings, and do not cause that.
     pub fn explore(&self, selection: &Selection) -> Explored {
         let levels = (0..=self.conditions.properties.len()).map(|_| AtomicUsize::new(usize::MAX)).collect();
-        let decisions = Decisions { selection, levels };
+        let decisions = Decisions { selection, levels, expanded: Default::default() };
         let mut visited = Visited::new(self.threads, self.options.shuffle.unwrap_or(0));
         let claims = Claims::new(self.threads);
         let mut workers: Vec<_> =
@@ -143,6 +150,8 @@ struct Worker<'a> {
     until_look: usize,
     /// The number of steps that are included in the common count.
     counted: u64,
+    /// This thread's part of [`Decisions::expanded`].
+    expanded: [usize; 2],
 }
 
 impl<'a> Worker<'a> {
@@ -180,6 +189,7 @@ impl<'a> Worker<'a> {
             dead_ends,
             until_look: ROUND_STATES,
             counted: 0,
+            expanded: [0; 2],
         }
     }
 
@@ -219,7 +229,16 @@ impl<'a> Worker<'a> {
             self.decisions.add(&self.share);
             let stop = self.common.limit().is_some();
             let decisive = self.is_next_decisive || !self.expander.defers_constraints();
-            let bits = [(new, NEW), (stop, STOP), (full, FULL), (decisive, DECISIVE)];
+            self.count_expanded();
+            let bits = [
+                (new, NEW),
+                (stop, STOP),
+                (full, FULL),
+                (decisive, DECISIVE),
+                (!self.decisions.selection.only_seeks() && treatment::is_outdated(self.common.source), OUTDATED),
+                (treatment::has_assumed(self.common.source), ASSUMED),
+                (treatment::is_refuted(self.common.source), REFUTED),
+            ];
             let bits = bits.iter().filter(|(is, _)| *is).map(|(_, bit)| bit).sum();
             let all = self.common.barrier.meet(bits)?;
             if all & STOP != 0 {
@@ -227,6 +246,13 @@ impl<'a> Worker<'a> {
             }
             if all & FULL != 0 {
                 return Ok(Stopped::Full);
+            }
+            let expanded = self.decisions.expanded[self.level % 2].load(Ordering::Relaxed);
+            if all & OUTDATED != 0 || (all & REFUTED != 0 && expanded >= self.common.least_states) {
+                return Ok(Stopped::Over);
+            }
+            if all & ASSUMED != 0 {
+                self.expander.origins = None;
             }
             let over = self.decisions.end_search(self.level) || all & NEW == 0;
             if !over && self.common.options.max_depth.is_some_and(|most| self.level + 1 >= most) {
@@ -243,6 +269,12 @@ impl<'a> Worker<'a> {
             self.level += 1;
             (self.is_decisive, self.is_next_decisive) = (all & DECISIVE != 0, false);
         }
+    }
+
+    fn count_expanded(&mut self) {
+        let (expanded, _) = self.share.orbits;
+        let counted = std::mem::replace(&mut self.expanded[self.level % 2], expanded);
+        self.decisions.expanded[self.level % 2].fetch_add(expanded - counted, Ordering::Relaxed);
     }
 
     /// Expands rows of the level until none is left to claim or a limit is reached. Returns whether there was room for

@@ -29,6 +29,10 @@ pub(super) struct Selection {
     properties: Vec<Option<(&'static str, Kind)>>,
     keeps_going: bool,
     traces_all: bool,
+    /// Whether the search ends when all properties are decided, although "no panic" is not.
+    only_seeks: bool,
+    /// The names of the properties that the user has selected, unless those are all.
+    names: Option<Vec<&'static str>>,
 }
 
 impl Selection {
@@ -46,24 +50,37 @@ impl Selection {
             refuse("`only` selects no property: name at least one", "");
         }
         let is_selected = |(name, _): &(&str, Kind)| only.as_ref().is_none_or(|only| only.contains(name));
-        Selection {
-            properties: properties.iter().map(|property| Some(*property).filter(is_selected)).collect(),
-            keeps_going: scope.keeps_going,
-            traces_all: scope.traces_all,
-        }
+        let properties = Vec::from_iter(properties.iter().map(|property| Some(*property).filter(is_selected)));
+        let names = properties.contains(&None).then(|| properties.iter().flatten().map(|(name, _)| *name).collect());
+        Selection { properties, keeps_going: scope.keeps_going, traces_all: scope.traces_all, only_seeks: false, names }
     }
 
     /// Resolves `scope` against the engine's conditions. Each property that is not selected becomes an invariant, which
     /// [holds without evaluation](Selection::ignored), so that no later pass checks it.
     pub fn apply(scope: &Scope, conditions: &mut Conditions) -> Self {
         let properties = conditions.names.iter().copied().zip(conditions.properties.iter().copied());
-        let selection = Selection::new(scope, &Vec::from_iter(properties));
-        for (index, kind) in conditions.properties.iter_mut().enumerate() {
-            if !selection.contains(index) {
+        Selection::new(scope, &Vec::from_iter(properties)).retain(conditions, &|_| true)
+    }
+
+    /// Deselects the properties whose index `keeps` rejects.
+    pub fn retain(mut self, conditions: &mut Conditions, keeps: &dyn Fn(usize) -> bool) -> Self {
+        for (index, (property, kind)) in self.properties.iter_mut().zip(&mut conditions.properties).enumerate() {
+            property.take_if(|_| !keeps(index));
+            if property.is_none() {
                 *kind = Kind::Always;
             }
         }
-        selection
+        self
+    }
+
+    /// Ends the search as soon as every selected property is decided.
+    pub fn seeking(self) -> Self {
+        Selection { only_seeks: true, ..self }
+    }
+
+    /// Returns whether this selection only looks for states that satisfy `sometimes` properties.
+    pub fn only_seeks(&self) -> bool {
+        self.only_seeks
     }
 
     pub fn contains(&self, property: usize) -> bool {
@@ -91,7 +108,9 @@ impl Selection {
                 None => {}
             }
         }
-        is_decided(self.properties.len()) || (is_violated && !(self.keeps_going && is_open))
+        is_decided(self.properties.len())
+            || (is_violated && !self.keeps_going)
+            || (!is_open && (is_violated || self.only_seeks))
     }
 
     /// Returns whether a property needs its trace even if it is not violated first.
@@ -101,8 +120,7 @@ impl Selection {
 
     /// Returns the line of the report that names the selected properties, unless all are selected.
     pub fn assumption(&self) -> Option<String> {
-        let names = self.properties.iter().flatten().map(|(name, _)| *name).chain([NO_PANIC]);
-        let is_partial = self.properties.contains(&None);
-        is_partial.then(|| format!("only these properties are checked: {}", Vec::from_iter(names).join(", ")))
+        let names = self.names.iter().flatten().copied().chain([NO_PANIC]);
+        self.names.as_ref().map(|_| format!("only these properties are checked: {}", Vec::from_iter(names).join(", ")))
     }
 }

@@ -15,6 +15,12 @@ pub(super) struct Explored {
 }
 
 impl Explored {
+    /// Returns the first level with a state that decides a property: the length of a shortest run to it.
+    pub fn deciding_level(&self, property: usize) -> Option<usize> {
+        let levels = self.shares.iter().filter_map(|share| share.decided[property].as_ref());
+        levels.map(|(level, _)| *level).min()
+    }
+
     /// Returns the ranges of places that make up a level: one for each thread that has written some of it.
     pub fn level(&self, level: usize) -> impl Iterator<Item = Range<Place>> {
         self.shares.iter().enumerate().map(move |(thread, share)| {
@@ -111,11 +117,9 @@ impl Share {
         self.orbits = (states + 1, orbits.saturating_add(expander.watch(quiescent)));
     }
 
-    /// Returns whether a state of `level` violates a property.
-    pub fn has_violation(&self, properties: &[Kind], level: usize) -> bool {
-        let decided = self.decided.iter().enumerate();
-        decided
-            .filter(|(index, _)| properties.get(*index) != Some(&Kind::Sometimes))
-            .any(|(_, decided)| decided.as_ref().is_some_and(|(at, _)| *at == level))
+    /// Returns whether a state violates a property.
+    pub fn has_violation(&self, properties: &[Kind]) -> bool {
+        let mut decided = self.decided.iter().enumerate();
+        decided.any(|(index, decided)| decided.is_some() && properties.get(index) != Some(&Kind::Sometimes))
     }
 }

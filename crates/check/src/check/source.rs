@@ -6,8 +6,9 @@
 
 use super::conditions::Conditions;
 use super::determinism::Calls;
-use super::ledger::Ledger;
+use super::ledger::Ledgers;
 use super::selection::Scope;
+use super::treatment::Treatments;
 use crate::rename::Renaming;
 use crate::system::{
     self, Cause, EnvelopeInWords, Global, Kind, LocalInWords, Mark, Outcome, Reads, Rules, Sort, Standing, Step, Tick,
@@ -54,7 +55,7 @@ pub(super) trait Source: Sync {
     fn reduction(&self) -> Reduction<'_> {
         Reduction::None
     }
-    /// Returns the declaration of dead messages, if there is one.
+    /// Returns the means to drop dead messages, unless ignored messages always stay in flight.
     fn dead_messages(&self) -> Option<&dyn Drops> {
         None
     }
@@ -188,12 +189,14 @@ pub(super) trait Normalises: Values {
     fn normalize(&self, state: &Numbers) -> Numbers;
 }
 
-/// Evaluates the declaration of dead messages. Each `process` is a state of the message's receiver.
+/// Decides which messages are dead. Each `process` is a state of the message's receiver.
 pub(super) trait Drops: Source {
+    /// Evaluates the declaration of dead messages, which must exist.
     fn is_dead(&self, process: u32, message: u32) -> bool;
     /// Returns whether the message cannot be delivered, or changes nothing and causes no output.
     fn ignores(&self, process: u32, message: u32) -> bool;
-    fn ledger(&self) -> &Ledger;
+    fn ledgers(&self) -> &Ledgers;
+    fn treatments(&self) -> &Treatments;
 }
 
 /// A value that occurs in a state, by its number.

@@ -15,10 +15,11 @@ use super::report::{Limit, Walked, Walks};
 use super::rows::Row;
 use super::selection::Selection;
 use super::share::{Explored, Share};
-use super::source::NumberedStep;
+use super::source::{NumberedStep, Source};
 use super::visited::{Place, Visited};
 use crate::random::Random;
 use crate::sort::sort_by;
+use crate::system::Cells;
 
 /// The number of steps between two checks of the limits.
 const STEPS_BETWEEN_LOOKS: u32 = 1 << 10;
@@ -36,10 +37,32 @@ pub(super) fn walk(common: &Common<'_>, selection: &Selection, walks: Walks) -> 
         next: Row::default(),
         ways: Vec::new(),
         until_look: 0,
-        walked: Walked { walks, is_swarm: false, begun: 0, ended: 0, longest: 0, share: None },
+        walked: Walked {
+            walks,
+            is_swarm: false,
+            begun: 0,
+            ended: 0,
+            longest: 0,
+            has_dead_messages: false,
+            share: None,
+        },
     };
     walker.all();
     (in_levels(common, &mut walker.expander, &walker.seen, walker.share.generated), walker.walked)
+}
+
+/// Returns whether one of these states has a message that an exhaustive search would treat as dead.
+pub(super) fn has_dead_messages(source: &dyn Source, visited: &Visited) -> bool {
+    let mut expander = Expander::new(source);
+    visited.places(visited.begin(0)..visited.end(0)).any(|place| {
+        expander.load(visited, place);
+        expander.decode();
+        let Expander { state, cells, .. } = &mut expander;
+        state.network.iter().any(|message| {
+            let (_, to) = cells.ends(message);
+            state.processes.get(to).is_some_and(|receiver| cells.is_dead(to, receiver, message))
+        })
+    })
 }
 
 struct Walker<'a> {
@@ -115,7 +138,7 @@ impl Walker<'_> {
     /// Returns whether a violation was found or a limit reached.
     fn is_over(&self) -> bool {
         let is_decided = |property: usize| self.share.decided[property].is_some();
-        let has_violation = self.share.has_violation(&self.common.conditions.properties, 0);
+        let has_violation = self.share.has_violation(&self.common.conditions.properties);
         self.common.limit().is_some() || (has_violation && self.selection.ends_search(&is_decided))
     }
 

@@ -4,7 +4,7 @@ use super::System;
 use super::claim::PropertyBuilder;
 use super::model::NO_PANIC;
 use super::probability::Probability;
-use super::property::{Kind, Predicate, Property};
+use super::property::{Kind, Predicate, Property, Reads};
 use crate::event::{Data, Module};
 
 impl<A: Module, H: Data> System<A, H> {
@@ -52,6 +52,10 @@ impl<A: Module, H: Data> System<A, H> {
     /// A state is quiescent if no step changes it, apart from faults, recoveries that are not fair, and deliveries that
     /// are not guaranteed. On [fair-loss](super::Network::fair_loss) links, delivery is guaranteed for messages that
     /// are retransmitted forever.
+    ///
+    /// A message that its receiver ignores does not keep a state from being quiescent. Its delivery consumes it, unless
+    /// duplication is unlimited, so a message that arrives too early is lost. Sending such a message is a change only
+    /// if the condition of some `finally` is given the messages in flight.
     pub fn finally(self, name: &'static str) -> PropertyBuilder<A, H> {
         PropertyBuilder::new(self, name, Some(Kind::Finally))
     }
@@ -59,8 +63,8 @@ impl<A: Module, H: Data> System<A, H> {
     /// Adds a liveness property: in every fair run, the condition must eventually hold. See [`System::fairness`].
     ///
     /// In a system with any liveness property, everything that happens to a message is an explicit step. That includes
-    /// unlimited loss, and a delivery that the receiver ignores, which consumes the message unless duplication is
-    /// unlimited. All properties are checked in this state space.
+    /// unlimited loss, and the delivery of a [dead message](System::dead_messages). All properties are checked in this
+    /// state space.
     ///
     /// ```
     /// # use synod::broadcast::{Broadcast, best_effort::BestEffort};
@@ -184,9 +188,18 @@ impl<A: Module, H: Data> System<A, H> {
             "\"{}\": the minimum probability must be greater than 0",
             property.name
         );
-        self.rules.live |= property.kind.is_liveness();
         self.properties.push(property.of_every_state());
+        self.adapt_rules();
         self
+    }
+
+    /// Updates the rules that depend on the properties.
+    fn adapt_rules(&mut self) {
+        let awaits_messages = |property: &Property<A, H>| {
+            property.kind == Kind::Finally && matches!(property.predicate.reads(), Reads::Messages | Reads::Everything)
+        };
+        self.rules.live = self.rules.soak || self.properties.iter().any(|property| property.kind.is_liveness());
+        self.rules.awaits_messages = self.properties.iter().any(awaits_messages);
     }
 
     /// Removes a property. Use it to derive one system from another.
@@ -205,7 +218,7 @@ impl<A: Module, H: Data> System<A, H> {
         let exists = self.properties.iter().any(|property| property.name == name);
         assert!(exists, "the system has no property named \"{name}\"");
         self.properties.retain(|property| property.name != name);
-        self.rules.live = self.rules.soak || self.properties.iter().any(|property| property.kind.is_liveness());
+        self.adapt_rules();
         self
     }
 

@@ -18,12 +18,12 @@ pub(crate) struct DeadMessages {
 }
 
 impl<A: Module, H: Data> System<A, H> {
-    /// Lets the checker drop dead messages: those that their receiver ignores, and will always ignore. States that
-    /// differ only in such messages then count as one, which often shrinks a search by a factor of ten or more.
+    /// Declares messages dead: their receiver ignores them, and will always ignore them.
     ///
-    /// `is_dead` receives the state of the receiver and the message, and is evaluated once per pair. A receiver that is
-    /// down is represented by the state in which it would recover. All messages to a stopped or Byzantine process are
-    /// dead.
+    /// The checker drops dead messages, so that states that differ only in such messages count as one. That often
+    /// shrinks a search by a factor of ten or more, and needs no declaration. The search assumes that every ignored
+    /// message is dead, and validates that. If a later state of the receiver would react to a message, the search
+    /// starts again, and keeps that message in the earlier states.
     ///
     /// ```
     /// use synod::broadcast::{Broadcast, uniform::Uniform};
@@ -33,11 +33,22 @@ impl<A: Module, H: Data> System<A, H> {
     ///
     /// let system = System::new(vec![Uniform::<u8>::new(Majority::new(3)); 3])
     ///     .script(0, Script::at_any_time([Broadcast(7)]));
-    /// check(&system).unique_states(15).verified();
+    /// check(&system).unique_states(8).verified();
+    /// // An invariant that reads the messages in flight needs the dead ones too, unless they are hidden from it.
+    /// let system = system.always("few messages").messages(|all| all.count() <= 4);
+    /// check(&system).unique_states(38).verified();
     /// // There is only one broadcast, so a process that has delivered it ignores everything.
     /// let system = system.dead_messages(|state, _| state.delivered.values().any(|from| from.contains(0)));
-    /// check(&system).unique_states(8).verified();
+    /// check(&system.hide_dead_messages()).unique_states(8).verified();
     /// ```
+    ///
+    /// A declaration helps where the checker infers nothing: if a property other than a `sometimes`, or a state
+    /// constraint, reads the messages in flight; with more than eight [interchangeable](System::interchangeable)
+    /// processes; and in random walks and swarms.
+    ///
+    /// `is_dead` receives the state of the receiver and the message, and its results are cached. A receiver that is
+    /// down is represented by the state in which it would recover. All messages to a stopped or Byzantine process are
+    /// dead.
     ///
     /// The checker validates the declaration during the search. A dropped message must be ignored (no change and no
     /// output) in the state in which it is dropped, and must be dead and ignored in every later state of its receiver,
@@ -47,13 +58,13 @@ impl<A: Module, H: Data> System<A, H> {
     /// true:
     ///
     /// - Nothing is dropped while a budget of losses or omissions remains, because a dead message could use it up.
-    /// - The check fails with an error if a property or a state constraint reads the messages in flight, unless you
-    ///   call [`System::hide_dead_messages`].
+    /// - A declaration is an error if a property or a state constraint reads the messages in flight, unless you call
+    ///   [`System::hide_dead_messages`].
     /// - The network must be unordered and asynchronous, and the system must have no liveness property and no
-    ///   [normal form](System::normalize). It may have [interchangeable](System::interchangeable) processes.
+    ///   [normal form](System::normalize). Otherwise nothing is inferred, and a declaration is an error.
     ///
-    /// For [`System::finally`], a step that only sends dead messages changes nothing. The Explorer, stateright's
-    /// checkers and the simulation keep all messages.
+    /// For [`System::finally`], a step that only sends messages that are declared dead changes nothing. The Explorer,
+    /// stateright's checkers and the simulation keep all messages.
     ///
     /// # Panics
     ///

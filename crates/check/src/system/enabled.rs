@@ -134,7 +134,8 @@ impl<M: Cells> Survey<'_, M> {
         let spent = &self.state.spent;
         let (may_be_lost, may_be_omitted) = (self.rules.may_be_lost(spent), self.rules.may_be_omitted(spent));
         // Fairness also applies to deliveries that change nothing.
-        let ignoring_is_nothing = !self.rules.live && !self.rules.ignoring_is_a_step(self.state.spent.stable);
+        let ignoring_is_nothing =
+            !self.rules.live && !self.rules.ignoring_is_a_step(self.state.spent.stable) && !self.consumes();
         let mut last_channel = None;
         for (place, envelope) in network.iter().enumerate() {
             let channel = self.cells.ends(envelope);
@@ -177,7 +178,7 @@ impl<M: Cells> Survey<'_, M> {
         let noticed = self.cells.notice(to, receiver, envelope);
         let ignored = noticed.is_none();
         let unnoticed = ignored && !self.rules.ignoring_is_a_step(self.state.spent.stable);
-        if unnoticed && !self.rules.live {
+        if unnoticed && !self.rules.live && (!self.consumes() || self.cells.is_dead(to, receiver, envelope)) {
             return;
         }
         let reaction = noticed.unwrap_or_else(|| self.cells.react(to, receiver, Cause::Message(envelope)));
@@ -187,6 +188,10 @@ impl<M: Cells> Survey<'_, M> {
         if self.may_duplicate() && !ignored {
             self.push_outcomes(to, &reaction, Duty::Free, step(true));
         }
+    }
+
+    fn consumes(&self) -> bool {
+        self.rules.consumes_ignored() && self.cells.consumes()
     }
 
     fn note_arrival(&mut self, from: usize, duty: Duty, is_aged: bool) {

@@ -182,6 +182,25 @@ pub(crate) trait Cells {
         let ignored = self.outcome(&reaction, 0)?.ignored;
         (!ignored).then_some(reaction)
     }
+    /// Returns whether a message can have no effect on a process; if that is down, on the process after its recovery.
+    fn would_ignore(&mut self, id: usize, process: &Self::Process, envelope: &Self::Envelope) -> bool {
+        let mut process = process.clone();
+        if self.standing(&process) == Standing::Down {
+            let offers = self.offers(id, &process);
+            let (recover, _) = self.offer(&offers, 0).expect("a process that is down can recover");
+            let reaction = self.react(id, &process, Cause::Local(&recover));
+            process = self.outcome(&reaction, 0).expect("a reaction has an outcome").process;
+        }
+        self.standing(&process) != Standing::Up || self.notice(id, &process, envelope).is_none()
+    }
+    /// Returns whether steps that only consume an ignored message are wanted. Only the engine does without them.
+    fn consumes(&self) -> bool {
+        true
+    }
+    /// Returns whether a message is treated as dead at process `id`, so that there is no need to consume it.
+    fn is_dead(&mut self, _id: usize, _process: &Self::Process, _envelope: &Self::Envelope) -> bool {
+        false
+    }
     fn outcome(&self, reaction: &Self::Reaction, which: usize) -> Option<Outlook<Self::Process>>;
     /// Returns the messages that are sent in an outcome, one by one.
     fn sent(&self, reaction: &Self::Reaction, which: usize, place: usize) -> Option<Self::Envelope>;

@@ -49,9 +49,9 @@
 //! # State reduction
 //!
 //! Declare processes that differ only in their IDs [interchangeable](System::interchangeable) (symmetry reduction). Use
-//! a [normal form](System::normalize) to renumber values of which only the relative order matters. Declare the
-//! [dead messages](System::dead_messages) that their receivers will always ignore. The checker then explores one state
-//! per equivalence class, and validates the declarations during the search.
+//! a [normal form](System::normalize) to renumber values of which only the relative order matters. The checker then
+//! explores one state per equivalence class, and validates the declarations during the search. It finds and drops
+//! [dead messages](System::dead_messages) by itself.
 //!
 //! # Structure
 //!

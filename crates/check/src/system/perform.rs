@@ -1,7 +1,7 @@
 //! The effect of each step on a state.
 //!
-//! An ignored delivery consumes the message if the system has a liveness property. Otherwise fairness would deliver the
-//! message again when the receiver is ready, and hide that it arrived too early.
+//! An ignored delivery consumes its message. Otherwise the message would be delivered again when the receiver is ready,
+//! which would hide that it arrived too early.
 //!
 //! Crash notifications are messages from each receiver to itself, so they need no step or fairness condition.
 

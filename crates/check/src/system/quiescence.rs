@@ -1,5 +1,9 @@
 //! Quiescence: states that no guaranteed step changes.
 //!
+//! Sending a message that its receiver ignores is no change: if nothing else changes, the receiver will always ignore
+//! it. So the same states are quiescent whether or not the checker drops dead messages. The exception is a system in
+//! which a `finally` [could see](Rules::awaits_messages) that message.
+//!
 //! On fair-loss links, periodic retransmissions must also change nothing when they arrive. So `finally` can show that
 //! retransmission succeeds under unlimited loss, without a step for each loss.
 
@@ -87,22 +91,35 @@ impl Rules {
     }
 
     fn changes<M: Cells>(&self, cells: &mut M, state: &StateIn<M>, enabled: &Enabled<M>) -> bool {
-        if self.is_unnoticed(cells, state, enabled) {
-            return false;
-        }
         let mut next = state.clone();
         self.perform_enabled(cells, &mut next, enabled);
-        next != *state
+        self.is_progress(cells, state, &next)
     }
 
-    /// Returns whether a step is a delivery that the receiver ignores, with no message waiting behind it.
-    fn is_unnoticed<M: Cells>(&self, cells: &M, state: &StateIn<M>, enabled: &Enabled<M>) -> bool {
-        let ignored = |(reaction, which): &(M::Reaction, usize)| {
-            cells.outcome(reaction, *which).is_some_and(|outcome| outcome.ignored)
-        };
-        matches!(enabled.step, Step::Deliver { .. })
-            && !self.ignoring_is_a_step(state.spent.stable)
-            && enabled.reaction.as_ref().is_some_and(ignored)
+    /// Returns whether a successor differs from a state, in more than ignored messages for which nothing waits.
+    pub(crate) fn is_progress<M: Cells>(&self, cells: &mut M, state: &StateIn<M>, next: &StateIn<M>) -> bool {
+        if self.ignoring_is_a_step(state.spent.stable) {
+            return next != state;
+        }
+        if next.processes != state.processes || next.history != state.history || next.spent != state.spent {
+            return true;
+        }
+        // Both lists are sorted.
+        let mut before = state.network.iter().peekable();
+        let mut different = Vec::new();
+        for envelope in &next.network {
+            different.extend(std::iter::from_fn(|| before.next_if(|other| *other < envelope)));
+            if before.next_if_eq(&envelope).is_none() {
+                if self.awaits_messages {
+                    return true;
+                }
+                different.push(envelope);
+            }
+        }
+        different.into_iter().chain(before).any(|envelope| {
+            let (_, to) = cells.ends(envelope);
+            !state.processes.get(to).is_some_and(|receiver| cells.would_ignore(to, receiver, envelope))
+        })
     }
 
     /// Returns the messages that a process sends in a step.

@@ -144,11 +144,12 @@ impl<A: Module, H: Data> System<A, H> {
         self
     }
 
-    /// Disables state reduction, including the dropping of [dead messages](System::dead_messages). Use it to test that
-    /// a reduction loses nothing, or to measure its gain.
+    /// Disables state reduction, including the dropping of [dead messages](System::dead_messages). The checker then
+    /// visits the same states as stateright's. Use it to test that a reduction loses nothing, or to measure its gain.
     pub fn without_reduction(mut self) -> Self {
         self.reduction = Reduction::None;
         self.rules.dead = None;
+        self.rules.reduces = false;
         self
     }
 }

@@ -32,8 +32,10 @@ pub(crate) struct Rules {
     pub firings: Limit,
     pub explicit: Explicit,
     pub fairness: Stated,
-    /// Whether a liveness property is stated: then every fate of a message is a step.
+    /// Whether a liveness property is stated: then every fate of a message is a step, even one that changes nothing.
     pub live: bool,
+    /// Whether a `finally` property can read the messages in flight, so that it must wait for every one that is sent.
+    pub awaits_messages: bool,
     /// Whether a loss is a step even where a message that stays in flight is as good as lost: properties may read the
     /// messages in flight.
     pub losses_are_steps: bool,
@@ -42,6 +44,8 @@ pub(crate) struct Rules {
     pub letters_wait: bool,
     /// The messages that the checker may drop. The rules themselves never do.
     pub dead: Option<DeadMessages>,
+    /// Whether the checker may leave out states and steps that no property can tell from others.
+    pub reduces: bool,
     /// Whether a simulation makes soak runs by default.
     pub soak: bool,
     /// Whether a process's messages to itself cross the network.
@@ -66,9 +70,11 @@ impl Rules {
             explicit: Explicit::default(),
             fairness: Stated::default(),
             live: false,
+            awaits_messages: false,
             losses_are_steps: false,
             letters_wait: false,
             dead: None,
+            reduces: true,
             soak: false,
             delays_self_messages: false,
             assertions: Assertions::default(),
@@ -94,7 +100,8 @@ impl Rules {
         !(self.network.fifo && self.byzantine.possible()) && self.timing == Timing::Asynchronous
     }
 
-    /// Returns whether, after these faults, a message in flight has no step unless its receiver is up and reacts to it.
+    /// Returns whether, after these faults, a message in flight has no step unless its receiver is up and reacts to it,
+    /// or [consumes](Rules::consumes_ignored) it.
     pub fn only_reactions_are_steps(&self, spent: &Spent) -> bool {
         let disappears = self.may_be_lost(spent) || self.may_be_omitted(spent);
         !self.live && !self.ignoring_is_a_step(spent.stable) && !disappears
@@ -126,6 +133,13 @@ impl Rules {
     /// next message of a FIFO channel, or time.
     pub fn ignoring_is_a_step(&self, stable: bool) -> bool {
         self.network.fifo || self.timing.in_step(stable) || self.timing.is_in_ticks()
+    }
+
+    /// Returns whether a delivery that its receiver ignores removes the message, although nothing waits for that. A set
+    /// of messages only grows. And where a message that stays in flight stands for a lost one, it stands for this too.
+    pub fn consumes_ignored(&self) -> bool {
+        let stands_for_lost = self.network.may_lose_all() && self.staying_is_losing();
+        !self.network.is_set() && !stands_for_lost
     }
 
     pub fn loss_takes_steps(&self) -> bool {

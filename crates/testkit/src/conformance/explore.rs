@@ -168,7 +168,8 @@ impl<'c> Comparison<'c> {
         while !steps.is_empty() {
             let step = steps.swap_remove(random.below(steps.len()));
             let next = self.conformance.system.next_state(state, step.clone())?;
-            if next != *state && self.conformance.system.within_boundary(&next) {
+            let system = &self.conformance.system;
+            if next != *state && !system.is_unnoticed(state, &step) && system.within_boundary(&next) {
                 steps.clear();
                 return Some((step, next));
             }

@@ -82,20 +82,20 @@ impl Conformance {
         if next == *state {
             return Some(Successor::Same);
         }
+        if system.is_unnoticed(state, step) {
+            return Some(Successor::Ignored(next));
+        }
         let mut enabled = Vec::new();
         system.actions(state, &mut enabled);
         let offered = delivery.filter(|_| step.death().is_none());
-        if enabled.contains(offered.as_ref().unwrap_or(step)) {
-            return Some(Successor::Step(next));
-        }
-        system.is_ignored(state, step).then_some(Successor::Ignored(next))
+        enabled.contains(offered.as_ref().unwrap_or(step)).then_some(Successor::Step(next))
     }
 }
 
 /// The state after a step of a run.
 enum Successor {
     Same,
-    /// The receiver ignores the message, which the system does not treat as a step.
+    /// The receiver ignores the message, which needs no action of the specification.
     Ignored(AnyState),
     Step(AnyState),
 }

@@ -81,10 +81,13 @@ pub(super) struct Search<'a> {
 
 impl<'a> Search<'a> {
     pub fn new(common: &'a Common<'a>, visited: &'a Visited) -> Self {
+        let mut expander = Expander::new(common.source);
+        // On a network that loses nothing, an ignored message no longer stays in flight in place of a lost one.
+        expander.cells.consumes = true;
         Search {
             common,
             visited,
-            expander: Expander::new(common.source),
+            expander,
             lossless: common.source.rules().without_loss(),
             outcomes: Map::default(),
             rests: Vec::new(),

@@ -31,7 +31,15 @@ where
         options,
         decided: vec![false; space.properties.len() + 1],
         visited: StateMap::new(),
-        walked: Walked { walks, is_swarm: false, begun: 0, ended: 0, longest: 0, share: None },
+        walked: Walked {
+            walks,
+            is_swarm: false,
+            begun: 0,
+            ended: 0,
+            longest: 0,
+            has_dead_messages: false,
+            share: None,
+        },
         totals: Totals::new(options),
         leaves_boundary: false,
     };

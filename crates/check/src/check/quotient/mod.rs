@@ -7,7 +7,7 @@
 //! completes the validation of a small system after its search.
 //!
 //! States that differ only in dead messages are a class too. `check::dead` drops those messages, `audit` validates
-//! the declaration, and `unsound` explains why it is false.
+//! that they are dead, and `unsound` explains why a declaration is false.
 //!
 //! Under a symmetry or hidden dead messages, `replay` confirms on the states themselves that a reported run ends in a
 //! state that decides its property. It does not confirm runs for liveness, livelocks or "no panic".
@@ -25,13 +25,13 @@ mod replay;
 mod unsound;
 mod values;
 
+pub(super) use audit::Auditor;
 pub(super) use guard::Ground;
 pub(super) use orbits::validate_orbits;
 pub(super) use replay::confirm;
 
 use super::interned::Interned;
 use super::source::{Numbers, Reduction, Source};
-use audit::Auditor;
 use classes::Classes;
 use equivariance::Equivariance;
 use guard::Guard;
@@ -39,16 +39,12 @@ use normal::NormalForms;
 
 /// Finds representatives for one thread, and tests the declaration.
 pub(super) struct Quotient<'a> {
-    source: &'a dyn Source,
     classes: Kinds<'a>,
     guard: Guard,
     equivariance: Equivariance<'a>,
-    auditor: Option<Auditor<'a>>,
 }
 
 enum Kinds<'a> {
-    /// Dead messages are the only reduction. The steps themselves drop them.
-    Singletons,
     Symmetry(Classes<'a>),
     NormalForms(NormalForms<'a>),
 }
@@ -57,23 +53,16 @@ impl<'a> Quotient<'a> {
     /// Returns the quotient of a source, if the source declares a reduction.
     pub fn new(source: &'a dyn Source) -> Option<Self> {
         let classes = match source.reduction() {
-            Reduction::None => source.dead_messages().map(|_| Kinds::Singletons)?,
+            Reduction::None => return None,
             Reduction::Symmetry(renames) => Kinds::Symmetry(Classes::new(source.rules(), renames)),
             Reduction::NormalForm(normalises) => Kinds::NormalForms(NormalForms::new(source.rules(), normalises)),
         };
-        Some(Quotient {
-            source,
-            classes,
-            guard: Guard::new(source),
-            equivariance: Equivariance::new(source.rules()),
-            auditor: Auditor::new(source),
-        })
+        Some(Quotient { classes, guard: Guard::new(source), equivariance: Equivariance::new(source.rules()) })
     }
 
     /// Replaces a state by the representative of its class.
     pub fn represent(&mut self, cells: &mut Interned<'_>, state: &mut Numbers) {
         match &mut self.classes {
-            Kinds::Singletons => {}
             Kinds::Symmetry(classes) => {
                 classes.represent(cells, state);
             }
@@ -84,9 +73,7 @@ impl<'a> Quotient<'a> {
     /// Tests the declaration on a representative that the search meets. Returns the size of its class, where that is
     /// known. Refuses the system when the declaration is false.
     pub fn watch(&mut self, ground: &mut Ground<'_, 'a>, state: &Numbers, quiescent: bool) -> Option<u128> {
-        self.audit(ground.cells, state);
         match &mut self.classes {
-            Kinds::Singletons => None,
             Kinds::Symmetry(classes) => {
                 self.guard.images(classes, ground, state, quiescent);
                 self.equivariance.validate(classes, ground.cells, state);
@@ -96,15 +83,6 @@ impl<'a> Quotient<'a> {
                 self.guard.originals(forms, ground);
                 None
             }
-        }
-    }
-
-    /// Tests the declaration of dead messages, if there is one.
-    fn audit(&mut self, cells: &mut Interned<'_>, state: &Numbers) {
-        let (Some(auditor), Some(dead)) = (&mut self.auditor, &mut cells.dead) else { return };
-        let classes = if let Kinds::Symmetry(classes) = &mut self.classes { Some(classes) } else { None };
-        if let Err(breach) = auditor.audit(state, dead, classes) {
-            unsound::explain(self.source, breach);
         }
     }
 }

@@ -4,7 +4,6 @@
 //! run in which it is dead and then either has an effect or is no longer dead.
 
 use super::classes::Classes;
-use crate::check::dead::Dead;
 use crate::check::hash::Set;
 use crate::check::interned::Interned;
 use crate::check::judge::Judge;
@@ -83,7 +82,10 @@ impl<'a> Search<'a> {
         };
         let suspects = classes.as_mut().map_or(vec![message], |classes| renamings(classes, message));
         let mut cells = Interned::new(source).reduced();
-        cells.dead.as_mut().expect("there is a ledger").kept.clone_from(&suspects);
+        let dead = cells.dead.as_mut().expect("there is a ledger");
+        dead.kept.clone_from(&suspects);
+        // Nothing would validate an inference here.
+        dead.treatment.infers = false;
         Search { source, drops, cells, classes, suspects, steps: Vec::new() }
     }
 
@@ -133,9 +135,9 @@ impl<'a> Search<'a> {
 
     /// Returns whether a message is dead in a state, and the state of its receiver.
     fn is_dead(&mut self, state: &Numbers, message: u32) -> (bool, u32) {
-        let dead: &mut Dead = self.cells.dead.as_mut().expect("there is a ledger");
-        let process = state.processes[dead.receiver(message)];
-        (dead.is_dead(process, message), process)
+        let process = state.processes[self.cells.ends(&message).1];
+        let declared = self.cells.dead.as_mut().and_then(|dead| dead.declared.as_mut());
+        (declared.expect("there is a declaration").is_dead(process, message), process)
     }
 
     fn not_ignored(&mut self, state: &Numbers) -> Option<u32> {

@@ -1,9 +1,10 @@
 //! The reductions that a system declares, applied to its values.
 
-use crate::check::ledger::Ledger;
+use crate::check::ledger::Ledgers;
 use crate::check::pools::Pools;
 use crate::check::refused::{refuse, unless_panics};
 use crate::check::source::{Drops, Item, Normalises, Numbers, Renames, Source, Values};
+use crate::check::treatment::Treatments;
 use crate::rename::Renaming;
 use crate::system::{Cause, Global, Reduced, Standing, caught};
 
@@ -82,7 +83,11 @@ impl Drops for Pools {
             || self.system.react(id, &process, Cause::Message(&envelope))[0].ignored
     }
 
-    fn ledger(&self) -> &Ledger {
-        &self.ledger
+    fn ledgers(&self) -> &Ledgers {
+        &self.ledgers
+    }
+
+    fn treatments(&self) -> &Treatments {
+        &self.treatments
     }
 }

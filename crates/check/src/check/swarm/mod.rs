@@ -35,7 +35,15 @@ pub(super) struct Swarmed {
 /// Makes the searches.
 pub(super) fn swarm(common: &Common<'_>, selection: &Selection, searches: Walks) -> Swarmed {
     common.reporter.ignore_growth();
-    let walked = Walked { walks: searches, is_swarm: true, begun: 0, ended: 0, longest: 0, share: None };
+    let walked = Walked {
+        walks: searches,
+        is_swarm: true,
+        begun: 0,
+        ended: 0,
+        longest: 0,
+        has_dead_messages: false,
+        share: None,
+    };
     let swarm = Swarm {
         common,
         selection,

@@ -134,7 +134,10 @@ impl<'a, A: Module, H: Data> Mirror<'a, A, H> {
     fn goes_unnoticed(&self, step: &Action<A>) -> bool {
         let rules = &self.system.rules;
         match step {
-            Step::Deliver { kept, .. } => *kept || !(rules.live || rules.ignoring_is_a_step(self.state.spent.stable)),
+            Step::Deliver { kept: true, .. } => true,
+            Step::Deliver { .. } => {
+                !rules.live && !rules.consumes_ignored() && !rules.ignoring_is_a_step(self.state.spent.stable)
+            }
             _ => false,
         }
     }

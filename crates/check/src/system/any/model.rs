@@ -36,9 +36,9 @@ use std::sync::Arc;
 ///     System::new(vec![BestEffort::<u8>::new(2); 2]).script(0, Script::at_any_time([Broadcast(7)])).into(),
 ///     System::new(vec![Eager::<u8>::new(2); 2]).script(0, Script::at_any_time([Broadcast(7)])).into(),
 /// ];
-/// for system in systems {
-///     assert_eq!(system.exhaustive().checker().spawn_bfs().join().unique_state_count(), 3);
-/// }
+/// let counts = systems.map(|system| system.exhaustive().checker().spawn_bfs().join().unique_state_count());
+/// // Eager broadcast relays the message, which takes one more delivery.
+/// assert_eq!(counts, [3, 4]);
 /// ```
 #[derive(Clone)]
 pub struct AnySystem {
@@ -104,9 +104,14 @@ impl AnySystem {
         self.system.rules().network.is_set()
     }
 
-    /// Returns `true` if `step` delivers a message that changes nothing at its running receiver, and causes no output.
-    pub fn is_ignored(&self, state: &AnyState, step: &AnyStep) -> bool {
+    /// Returns `true` if `step` delivers a message that its running receiver ignores, and nothing waits for that: no
+    /// later message of a FIFO channel, no timer, and no fairness of a liveness property.
+    pub fn is_unnoticed(&self, state: &AnyState, step: &AnyStep) -> bool {
         let Step::Deliver { envelope, .. } = &step.0 else { return false };
+        let rules = self.system.rules();
+        if rules.live || rules.ignoring_is_a_step(state.kept.spent.stable) {
+            return false;
+        }
         let mut cells = self.cells();
         let (_, to) = cells.ends(envelope);
         let receiver = &state.kept.processes[to];
