@@ -1,14 +1,17 @@
 /* The system eager/three_senders: 550,032 states. Processes 0 to 2 of four broadcast once, and any three may crash.
    A message is named by its sender. got[p], asked and dead are sets, as bits; BOX(p, m) is the set of processes whose
-   copy of message m is in flight to p. A copy that would be ignored stays in flight. */
+   copy of message m is in flight to p. A copy that would be ignored stays in flight. With DROP=1 it is
+   dropped, which leaves Synod's 53,394 states. */
 byte got[4], box[12], asked, dead, stops;
 
 #define IN(s, p) (s >> p & 1)
 #define BOX(p, m) box[p * 3 + m]
-#define SEND(p, m, r) BOX(r, m) = (r != p && !IN(dead, r) -> BOX(r, m) | 1 << p : BOX(r, m))
+#define SEND(p, m, r) BOX(r, m) = (r != p && !IN(dead, r) && !(DROP && IN(got[r], m)) -> BOX(r, m) | 1 << p : BOX(r, m))
 
 inline relay(p, m) { SEND(p, m, 0); SEND(p, m, 1); SEND(p, m, 2); SEND(p, m, 3) }
-inline deliver(p, m) { assert(IN(asked, m) && !IN(got[p], m)); got[p] = got[p] | 1 << m }
+inline deliver(p, m) {
+  assert(IN(asked, m) && !IN(got[p], m)); got[p] = got[p] | 1 << m; BOX(p, m) = (DROP -> 0 : BOX(p, m))
+}
 inline crash(p) { dead = dead | 1 << p; stops++; BOX(p, 0) = 0; BOX(p, 1) = 0; BOX(p, 2) = 0 }
 
 /* A process relays a new message, and then delivers it or crashes. */
