@@ -194,7 +194,7 @@ fn counts(words: &[String]) -> (u64, u64) {
         "election-ordered" => explore_actors(election::model(3, true), explorer),
         "growth" => {
             let states = words[1].parse().expect("a number of states");
-            check(&two_phase_commit::system(11)).threads(1).max_states(states).run().into()
+            check(&two_phase_commit::system(11).without_reduction()).threads(1).max_states(states).run().into()
         }
         unknown => panic!("there is no system {unknown}"),
     };
@@ -209,7 +209,7 @@ fn counts(words: &[String]) -> (u64, u64) {
 /// stateright explores its own example, and Synod's checker explores the same protocol written as actors.
 fn two_phase(managers: usize, explorer: Explorer) -> Found {
     match explorer {
-        Explorer::Engine { threads, .. } => explore(&two_phase_commit::system(managers), threads),
+        Explorer::Engine { threads, .. } => explore(&two_phase_commit::system(managers).without_reduction(), threads),
         checker => examples::two_phase_commit::explore(managers, checker),
     }
 }

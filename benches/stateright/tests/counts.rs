@@ -81,7 +81,7 @@ fn raft_has_more_states_than_stateright_tells_apart() {
 #[test]
 fn two_phase_commit_has_the_states_of_its_specification() {
     for (managers, unique) in [(3, 288), (5, 8_832), (7, 296_448)] {
-        let found = explore(&two_phase_commit::system(managers), 1);
+        let found = explore(&two_phase_commit::system(managers).without_reduction(), 1);
         assert_eq!((found.unique, found.report.expect("the engine's").verdict), (unique, Verdict::Verified));
     }
     for found in [examples::two_phase_commit::explore(5, Explorer::Bfs), examples::two_phase_commit::check_model(5)] {
