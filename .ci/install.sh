@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # stages.sh sets `target` and `scratch`.
 # Installs the programs that stages need: with apt, with pip, and with rustup or from conda-forge.
 
-minimum_rust=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
 conda=$(command -v micromamba mamba conda | head -n 1)
 
 has() { command -v "$1" >/dev/null; }
@@ -33,18 +32,9 @@ conda_environment() { # conda_environment PACKAGE…
     echo "$prefix"
 }
 
-# Runs a command with the oldest supported Rust. COMPONENT, if set, names one more: rust-src or rust-std-TARGET.
-with_minimum_rust() { # with_minimum_rust COMMAND…
-    local root
-    if [ -n "$conda" ] && ! rustup toolchain list 2>/dev/null | grep -q "^$minimum_rust-"; then
-        root=$(conda_environment "rust=$minimum_rust" ${COMPONENT:+"$COMPONENT=$minimum_rust"}) || return
-    else
-        rustup toolchain install "$minimum_rust" --profile minimal --no-self-update || return
-        [ -z "${COMPONENT:-}" ] || rustup component add --toolchain "$minimum_rust" "$COMPONENT" || return
-        root=$(rustup run "$minimum_rust" rustc --print sysroot) || return
-    fi
-    local -x PATH=$root/bin:$PATH CARGO_TARGET_DIR=$target/minimum-rust
-    rustc --version | grep -F "rustc $minimum_rust." && "$@"
+# Runs a command with the standard library of another target.
+with_target() { # with_target TARGET COMMAND…
+    rustup target add "$1" && "${@:2}"
 }
 
 # Runs a command with the llvm-cov and llvm-profdata of the compiler's LLVM.

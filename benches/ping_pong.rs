@@ -68,8 +68,8 @@ fn spawned(balls: u64) -> f64 {
         let actor = Volley { serves, returned: returned.clone() };
         std::thread::spawn(move || {
             spawn(
-                postcard::to_stdvec,
-                |bytes| postcard::from_bytes(bytes),
+                |message| postcard::to_vec(message).map_err(|error| error.to_string()),
+                |bytes| postcard::from_bytes(bytes).map_err(|error| error.to_string()),
                 |()| Ok(Vec::new()),
                 |_| Ok(()),
                 vec![(id, actor)],

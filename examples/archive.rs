@@ -6,7 +6,7 @@
 mod process;
 
 use process::Process;
-use redb::{Database, Durability, ReadableDatabase, TableDefinition, WriteTransaction};
+use redb::{Database, Durability, ReadableDatabase, ReadableTable, TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::net::TcpListener;
@@ -84,7 +84,7 @@ impl DiskStateMachine for Archive {
 
     fn snapshot(&self) -> Result<Box<dyn Iterator<Item = Result<(u64, String)>>>> {
         // The range keeps its read transaction open.
-        let rows = self.0.begin_read()?.open_table(DOCUMENTS)?.range::<u64>(..)?;
+        let rows = self.0.begin_read()?.open_table(DOCUMENTS)?.range_owned(..)?;
         Ok(Box::new(rows.map(|row| {
             let (key, text) = row?;
             Ok((key.value(), String::from_utf8(text.value().to_vec())?))

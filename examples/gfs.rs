@@ -77,7 +77,7 @@ async fn node(id: usize, cluster: Cluster, directory: &Path) -> Fallible {
 /// Returns one of the 16 MB parts of the large file, or one of 16 parts of a smaller one. Each kilobyte is numbered.
 fn part(index: u64, bytes: usize) -> Vec<u8> {
     let mut part = vec![index as u8; bytes];
-    for (number, kilobyte) in (index << 32..).zip(part.chunks_exact_mut(1_000)) {
+    for (number, kilobyte) in (index << 32..).zip(part.as_chunks_mut::<1_000>().0) {
         kilobyte[..8].copy_from_slice(&number.to_le_bytes());
     }
     part

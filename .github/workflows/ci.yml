@@ -17,7 +17,7 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
-      - run: rustup default 1.95 # Each release of clippy adds lints.
+      - run: rustup default 1.100 # Each release of clippy adds lints.
       - run: .ci/run
 
   readme:
@@ -51,7 +51,7 @@ jobs:
       fail-fast: false
       matrix:
         part: [workspace, models, stateright, systems, soaks, coverage, nodes, scenarios, storage, specs, proofs,
-               packages, alone, tool, readme, newest, site, minimum-rust, platforms, fuzz,
+               packages, alone, tool, readme, newest, site, platforms, fuzz,
                mutants paxos, load paxos]
     runs-on: ubuntu-latest
     timeout-minutes: 90
@@ -59,7 +59,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The rolling upgrade builds the last release.
-      - run: rustup default 1.95
+      - run: rustup default 1.100
       - run: .ci/long ${{ matrix.part }}
 
   kani:

@@ -80,7 +80,7 @@ pub fn whole<S: Serialize>(_before: &S, now: &S) -> u64 {
 }
 
 fn deltas<S: Serialize>(before: &S, now: &S) -> u64 {
-    let [before, now] = [before, now].map(|value| postcard::to_stdvec(value).expect("storage can be encoded"));
+    let [before, now] = [before, now].map(|value| postcard::to_vec(value).expect("storage can be encoded"));
     delta::between(&before, &now).len() as u64
 }
 

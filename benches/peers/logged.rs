@@ -80,7 +80,7 @@ impl OnLog {
                 other => panic!("nobody is away for a whole period: {other:?}"),
             }
         }
-        effects.sent.iter().map(|(to, message)| (usize::from(*to), postcard::to_stdvec(message).unwrap())).collect()
+        effects.sent.iter().map(|(to, message)| (usize::from(*to), postcard::to_vec(message).unwrap())).collect()
     }
 }
 

@@ -6,20 +6,20 @@
 //! applied it and responded, although a message to the second follower may still be in flight.
 
 use super::{Cluster, LEADER, SERVERS, command};
-use openraft::error::{InstallSnapshotError, RPCError, RaftError, RemoteError};
-use openraft::network::{RPCOption, RaftNetwork, RaftNetworkFactory};
-use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, InstallSnapshotRequest, InstallSnapshotResponse, VoteRequest,
-    VoteResponse,
-};
-use openraft::storage::{LogFlushed, LogState, RaftLogStorage, RaftStateMachine, Snapshot};
+use futures_util::{Stream, TryStreamExt};
+use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
+use openraft::impls::ProgressResponder;
+use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2};
+use openraft::raft::{AppendEntriesRequest, AppendResult, SnapshotResponse, VoteRequest, VoteResponse};
+use openraft::storage::{EntryResponder, IOFlushed, LogState, RaftLogStorage, RaftStateMachine};
+use openraft::type_config::alias::{EntryOf, LogIdOf, SnapshotMetaOf, SnapshotOf, StoredMembershipOf, VoteOf};
 use openraft::{
-    Config, EmptyNode, Entry, EntryPayload, LogId, OptionalSend, Raft, RaftLogReader, RaftSnapshotBuilder,
-    SnapshotMeta, SnapshotPolicy, StorageError, StoredMembership, Vote,
+    Config, EmptyNode, EntryPayload, OptionalSend, Raft, RaftLogReader, RaftSnapshotBuilder, SnapshotPolicy,
+    StoredMembership,
 };
 use std::collections::BTreeSet;
-use std::fmt::Debug;
-use std::io::Cursor;
+use std::fmt::{self, Debug, Display};
+use std::io;
 use std::ops::{Bound, Range, RangeBounds};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
@@ -33,6 +33,12 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Command([u8; 16]);
 
+impl Display for Command {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        Debug::fmt(self, f)
+    }
+}
+
 openraft::declare_raft_types!(
     /// The type configuration for openraft.
     pub Types:
@@ -40,17 +46,13 @@ openraft::declare_raft_types!(
         R = (),
         NodeId = u64,
         Node = EmptyNode,
-        SnapshotData = Cursor<Vec<u8>>,
 );
-
-type Stored<T> = Result<T, StorageError<u64>>;
-type Answer<T, E = RaftError<u64>> = Result<T, RPCError<u64, EmptyNode, E>>;
 
 /// A server's stored state. The log is never purged, so an entry's position equals its index.
 #[derive(Default)]
 struct Storage {
-    vote: Option<Vote<u64>>,
-    log: Vec<Entry<Types>>,
+    vote: Option<VoteOf<Types>>,
+    log: Vec<EntryOf<Types>>,
 }
 
 /// A shared handle to a [`Storage`].
@@ -67,7 +69,7 @@ impl RaftLogReader<Types> for Store {
     async fn try_get_log_entries<R: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
         range: R,
-    ) -> Stored<Vec<Entry<Types>>> {
+    ) -> io::Result<Vec<EntryOf<Types>>> {
         let log = &self.lock().log;
         let first = match range.start_bound() {
             Bound::Included(first) => *first as usize,
@@ -81,12 +83,16 @@ impl RaftLogReader<Types> for Store {
         };
         Ok(log[first.min(end)..end].to_vec())
     }
+
+    async fn read_vote(&mut self) -> io::Result<Option<VoteOf<Types>>> {
+        Ok(self.lock().vote)
+    }
 }
 
 impl RaftLogStorage<Types> for Store {
     type LogReader = Store;
 
-    async fn get_log_state(&mut self) -> Stored<LogState<Types>> {
+    async fn get_log_state(&mut self) -> io::Result<LogState<Types>> {
         Ok(LogState { last_purged_log_id: None, last_log_id: self.lock().log.last().map(|entry| entry.log_id) })
     }
 
@@ -94,31 +100,27 @@ impl RaftLogStorage<Types> for Store {
         self.clone()
     }
 
-    async fn save_vote(&mut self, vote: &Vote<u64>) -> Stored<()> {
+    async fn save_vote(&mut self, vote: &VoteOf<Types>) -> io::Result<()> {
         self.lock().vote = Some(*vote);
         Ok(())
     }
 
-    async fn read_vote(&mut self) -> Stored<Option<Vote<u64>>> {
-        Ok(self.lock().vote)
-    }
-
-    async fn append<I>(&mut self, entries: I, callback: LogFlushed<Types>) -> Stored<()>
+    async fn append<I>(&mut self, entries: I, callback: IOFlushed<Types>) -> io::Result<()>
     where
-        I: IntoIterator<Item = Entry<Types>> + OptionalSend,
+        I: IntoIterator<Item = EntryOf<Types>> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
         self.lock().log.extend(entries);
-        callback.log_io_completed(Ok(()));
+        callback.io_completed(Ok(()));
         Ok(())
     }
 
-    async fn truncate(&mut self, from: LogId<u64>) -> Stored<()> {
-        self.lock().log.truncate(from.index as usize);
+    async fn truncate_after(&mut self, last: Option<LogIdOf<Types>>) -> io::Result<()> {
+        self.lock().log.truncate(last.map_or(0, |last| last.index as usize + 1));
         Ok(())
     }
 
-    async fn purge(&mut self, last: LogId<u64>) -> Stored<()> {
+    async fn purge(&mut self, last: LogIdOf<Types>) -> io::Result<()> {
         unreachable!("there are no snapshots, and {last} was to be purged")
     }
 }
@@ -127,62 +129,63 @@ impl RaftLogStorage<Types> for Store {
 #[derive(Clone, Default)]
 struct Count {
     commands: u64,
-    applied: Option<LogId<u64>>,
-    membership: StoredMembership<u64, EmptyNode>,
+    applied: Option<LogIdOf<Types>>,
+    membership: StoredMembershipOf<Types>,
 }
 
 impl RaftStateMachine<Types> for Count {
+    type SnapshotData = ();
     type SnapshotBuilder = Count;
 
-    async fn applied_state(&mut self) -> Stored<(Option<LogId<u64>>, StoredMembership<u64, EmptyNode>)> {
+    async fn applied_state(&mut self) -> io::Result<(Option<LogIdOf<Types>>, StoredMembershipOf<Types>)> {
         Ok((self.applied, self.membership.clone()))
     }
 
-    async fn apply<I>(&mut self, entries: I) -> Stored<Vec<()>>
+    async fn apply<S>(&mut self, mut entries: S) -> io::Result<()>
     where
-        I: IntoIterator<Item = Entry<Types>> + OptionalSend,
-        I::IntoIter: OptionalSend,
+        S: Stream<Item = io::Result<EntryResponder<Types>>> + Unpin + OptionalSend,
     {
-        let apply = |entry: Entry<Types>| {
+        while let Some((entry, responder)) = entries.try_next().await? {
             self.applied = Some(entry.log_id);
             match entry.payload {
                 EntryPayload::Blank => {}
                 EntryPayload::Normal(_) => self.commands += 1,
                 EntryPayload::Membership(members) => self.membership = StoredMembership::new(self.applied, members),
             }
-        };
-        Ok(entries.into_iter().map(apply).collect())
+            if let Some(responder) = responder {
+                responder.send(());
+            }
+        }
+        Ok(())
     }
 
     async fn get_snapshot_builder(&mut self) -> Count {
         self.clone()
     }
 
-    async fn begin_receiving_snapshot(&mut self) -> Stored<Box<Cursor<Vec<u8>>>> {
-        Ok(Box::default())
-    }
-
-    async fn install_snapshot(&mut self, meta: &SnapshotMeta<u64, EmptyNode>, _: Box<Cursor<Vec<u8>>>) -> Stored<()> {
+    async fn install_snapshot(&mut self, meta: &SnapshotMetaOf<Types>, (): ()) -> io::Result<()> {
         unreachable!("there are no snapshots, and {meta} was to be installed")
     }
 
-    async fn get_current_snapshot(&mut self) -> Stored<Option<Snapshot<Types>>> {
+    async fn get_current_snapshot(&mut self) -> io::Result<Option<SnapshotOf<Types, ()>>> {
         Ok(None)
     }
 }
 
 impl RaftSnapshotBuilder<Types> for Count {
-    async fn build_snapshot(&mut self) -> Stored<Snapshot<Types>> {
+    type SnapshotData = ();
+
+    async fn build_snapshot(&mut self) -> io::Result<SnapshotOf<Types, ()>> {
         unreachable!("the policy is to take no snapshots")
     }
 }
 
 /// The servers, each set once it has started.
 #[derive(Clone, Default)]
-struct Network(Arc<[OnceLock<Raft<Types>>; SERVERS]>);
+struct Network(Arc<[OnceLock<Raft<Types, Count>>; SERVERS]>);
 
 impl Network {
-    fn server(&self, id: u64) -> &Raft<Types> {
+    fn server(&self, id: u64) -> &Raft<Types, Count> {
         self.0[id as usize].get().expect("all were started before the first election")
     }
 }
@@ -201,31 +204,33 @@ struct Link {
     to: u64,
 }
 
-impl Link {
-    fn refused<E: std::error::Error>(&self, error: E) -> RPCError<u64, EmptyNode, E> {
-        RemoteError::new(self.to, error).into()
-    }
-}
+impl RaftNetworkV2<Types> for Link {
+    type SnapshotData = ();
 
-impl RaftNetwork<Types> for Link {
     async fn append_entries(
         &mut self,
         request: AppendEntriesRequest<Types>,
         _: RPCOption,
-    ) -> Answer<AppendEntriesResponse<u64>> {
-        self.network.server(self.to).append_entries(request).await.map_err(|error| self.refused(error))
+    ) -> Result<AppendResult<Types>, RPCError<Types>> {
+        self.network.server(self.to).append_entries(request).await.map_err(|error| Unreachable::new(&error).into())
     }
 
-    async fn install_snapshot(
+    async fn vote(
         &mut self,
-        request: InstallSnapshotRequest<Types>,
+        request: VoteRequest<Types>,
         _: RPCOption,
-    ) -> Answer<InstallSnapshotResponse<u64>, RaftError<u64, InstallSnapshotError>> {
-        self.network.server(self.to).install_snapshot(request).await.map_err(|error| self.refused(error))
+    ) -> Result<VoteResponse<Types>, RPCError<Types>> {
+        self.network.server(self.to).vote(request).await.map_err(|error| Unreachable::new(&error).into())
     }
 
-    async fn vote(&mut self, request: VoteRequest<u64>, _: RPCOption) -> Answer<VoteResponse<u64>> {
-        self.network.server(self.to).vote(request).await.map_err(|error| self.refused(error))
+    async fn full_snapshot(
+        &mut self,
+        _: VoteOf<Types>,
+        _: SnapshotOf<Types, ()>,
+        _: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
+        _: RPCOption,
+    ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
+        unreachable!("there are no snapshots")
     }
 }
 
@@ -274,8 +279,10 @@ impl Cluster for Servers {
         self.runtime.block_on(async {
             let mut answers = Vec::with_capacity((commands.end - commands.start) as usize);
             for number in commands {
-                answers
-                    .push(leader.client_write_ff(Command(command(number))).await.expect("the leader takes commands"));
+                let (responder, answer) = ProgressResponder::complete_only();
+                let written = leader.client_write_ff(Command(command(number)), Some(responder)).await;
+                written.expect("the leader takes commands");
+                answers.push(answer);
             }
             for answer in answers {
                 answer.await.expect("the leader answers").expect("the leader has committed everything");
@@ -289,7 +296,7 @@ impl Cluster for Servers {
         // The first two entries are the configuration and the leader's no-op.
         let log = |server: usize| self.stores[server].lock().log[from as usize + 2..].to_vec();
         let expected = log(LEADER);
-        let is_in_order = |(number, entry): (u64, &Entry<Types>)| match entry.payload {
+        let is_in_order = |(number, entry): (u64, &EntryOf<Types>)| match entry.payload {
             EntryPayload::Normal(Command(bytes)) => bytes == command(number),
             _ => false,
         };

@@ -91,8 +91,6 @@ pub type RaftServers = Servers<Raft<Count>>;
 pub type PaxosServers = Servers<MultiPaxos<Count, Majority>>;
 
 /// A three-server cluster.
-// rustdoc 1.95 panics when it looks for the auto traits of this type.
-#[doc(hidden)]
 pub struct Servers<A: Consensus> {
     servers: Vec<Core<A>>,
     stored: Vec<A::Storage>,

@@ -31,7 +31,7 @@ impl Side for Versioned<text::Text> {
     }
 
     fn edit(&mut self, writer: usize, splice: &Splice) -> Vec<u8> {
-        postcard::to_stdvec(&self.edit(writer.into(), splice.clone()).unwrap().0).unwrap()
+        postcard::to_vec(&self.edit(writer.into(), splice.clone()).unwrap().0).unwrap()
     }
 
     fn merge(&mut self, writer: usize, updates: &[Vec<u8>]) {
@@ -39,7 +39,7 @@ impl Side for Versioned<text::Text> {
     }
 
     fn save(&self) -> Vec<u8> {
-        postcard::to_stdvec(self).unwrap()
+        postcard::to_vec(self).unwrap()
     }
 
     fn open(_: usize, saved: &[u8]) -> Self {
@@ -106,7 +106,7 @@ impl Side for Cola {
             0 => ColaUpdate::First((self.0.inserted(*index, insert.len()), insert)),
             _ => ColaUpdate::Second(self.0.deleted(*index..index + delete)),
         };
-        postcard::to_stdvec(&update).unwrap()
+        postcard::to_vec(&update).unwrap()
     }
 
     fn merge(&mut self, _: usize, updates: &[Vec<u8>]) {
@@ -123,7 +123,7 @@ impl Side for Cola {
     }
 
     fn save(&self) -> Vec<u8> {
-        postcard::to_stdvec(&(self.0.encode().as_bytes(), &self.1)).unwrap()
+        postcard::to_vec(&(self.0.encode().as_bytes(), &self.1)).unwrap()
     }
 
     fn open(writer: usize, saved: &[u8]) -> Self {

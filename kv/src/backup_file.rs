@@ -68,7 +68,7 @@ pub fn read(file: &[u8]) -> Result<Copy, String> {
 const CUT: &str = "the backup is truncated";
 
 fn section(content: &impl Serialize) -> Vec<u8> {
-    let content = postcard::to_extend(content, vec![0; 4]).expect("it is written as it is in the store");
+    let content = postcard::serialize_with_flavor(content, vec![0; 4]).expect("it is written as it is in the store");
     sealed(content)
 }
 
@@ -91,7 +91,8 @@ fn next<T: DeserializeOwned>(rest: &mut &[u8]) -> Result<T, String> {
         return Err("the backup is damaged: checksum mismatch".to_string());
     }
     *rest = after;
-    postcard::from_bytes(&section[4..]).map_err(|error| format!("cannot decode the backup: {error}"))
+    postcard::from_bytes(&section[4..])
+        .map_err(|error| format!("cannot decode the backup: {}", synod::encoding::cause(&error)))
 }
 
 #[cfg(test)]

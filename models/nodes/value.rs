@@ -60,7 +60,7 @@ impl<const ROLE: usize> Value<ROLE> {
     }
 
     fn bytes(&self) -> Vec<u8> {
-        postcard::to_stdvec(self).expect("what is sent and stored can be serialized")
+        postcard::to_vec(self).expect("what is sent and stored can be serialized")
     }
 }
 

@@ -4,8 +4,9 @@
 //! keep their postcard encoding, so that signatures from earlier releases stay valid.
 
 use super::is_hash_container;
-use postcard::Error;
 use serde::ser::{self, Serialize, Serializer};
+
+type Error = postcard::SerializerError<!, !>;
 
 /// Returns bytes that are the same for equal values.
 pub(crate) fn encode(value: &impl Serialize) -> Vec<u8> {
@@ -15,7 +16,7 @@ pub(crate) fn encode(value: &impl Serialize) -> Vec<u8> {
 /// Returns whether `is_valid` accepts the bytes of a value, or the unsorted ones that earlier releases signed.
 pub(crate) fn verify(value: &impl Serialize, is_valid: impl Fn(&[u8]) -> bool) -> bool {
     let sorted = encode(value);
-    is_valid(&sorted) || postcard::to_stdvec(value).is_ok_and(|unsorted| unsorted != sorted && is_valid(&unsorted))
+    is_valid(&sorted) || postcard::to_vec(value).is_ok_and(|unsorted| unsorted != sorted && is_valid(&unsorted))
 }
 
 fn bytes_of(value: &impl Serialize) -> Result<Vec<u8>, Error> {
@@ -28,7 +29,7 @@ struct Writer(Vec<u8>);
 
 impl Writer {
     fn put(&mut self, value: impl Serialize) -> Result<&mut Self, Error> {
-        postcard::to_io(&value, &mut self.0)?;
+        postcard::to_extend(&value, &mut self.0)?;
         Ok(self)
     }
 
@@ -132,7 +133,7 @@ impl Serializer for &mut Writer {
     }
 
     fn serialize_seq(self, length: Option<usize>) -> Result<Self, Error> {
-        self.put(length.ok_or(Error::SerializeSeqLengthUnknown)?)
+        self.put(length.ok_or(Error::SeqLengthUnknown)?)
     }
 
     fn serialize_map(self, length: Option<usize>) -> Result<Self, Error> {
@@ -224,7 +225,7 @@ mod tests {
         // Sorted by their bytes, these keys would change places.
         let map = BTreeMap::from([(129_u64, "a"), (256, "b")]);
         let value = (shapes, numbers, map, std::time::Duration::MAX, std::net::Ipv4Addr::LOCALHOST, [3, 1, 2]);
-        assert_eq!(encode(&value), postcard::to_stdvec(&value).unwrap());
+        assert_eq!(encode(&value), postcard::to_vec(&value).unwrap());
     }
 
     #[test]
@@ -246,7 +247,7 @@ mod tests {
     #[test]
     fn bytes_in_the_order_of_iteration_are_still_accepted() {
         let set = HashSet::<u32>::from_iter(0..100);
-        let signed = postcard::to_stdvec(&set).unwrap();
+        let signed = postcard::to_vec(&set).unwrap();
         assert!(
             verify(&set, |bytes| bytes == signed)
                 && !verify(&HashSet::<u32>::from_iter(1..101), |bytes| bytes == signed)

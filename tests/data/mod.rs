@@ -11,5 +11,5 @@ use serde::de::DeserializeOwned;
 
 /// Returns a value as another node receives it.
 fn transmitted<T: Serialize + DeserializeOwned>(value: &T) -> T {
-    postcard::from_bytes(&postcard::to_stdvec(value).unwrap()).unwrap()
+    postcard::from_bytes(&postcard::to_vec(value).unwrap()).unwrap()
 }

@@ -54,8 +54,8 @@ fn an_earlier_release_refuses_abbreviated_positions_and_reads_all_others() {
     for depth in 0..40 {
         let (update, _) = copy.edit(0.into(), Splice::insert(depth, "()")).unwrap();
         let is_read = [
-            postcard::from_bytes::<(Vec<Run>, Option<Run>)>(&postcard::to_stdvec(&update).unwrap()).is_ok(),
-            postcard::from_bytes::<Vec<Run>>(&postcard::to_stdvec(&copy.value).unwrap()).is_ok(),
+            postcard::from_bytes::<(Vec<Run>, Option<Run>)>(&postcard::to_vec(&update).unwrap()).is_ok(),
+            postcard::from_bytes::<Vec<Run>>(&postcard::to_vec(&copy.value).unwrap()).is_ok(),
         ];
         assert_eq!(is_read, [depth < 32; 2], "depth {depth}");
     }
@@ -79,7 +79,7 @@ fn typed(letters: usize, burst: usize) -> Versioned<Text> {
 fn typed_text_is_saved_in_little_more_than_its_letters() {
     for (burst, most_bytes) in [(10_000, 10_200), (20, 25_000)] {
         let copy = typed(10_000, burst);
-        let bytes = postcard::to_stdvec(&copy).unwrap();
+        let bytes = postcard::to_vec(&copy).unwrap();
         assert!(bytes.len() < most_bytes, "{} bytes for bursts of {burst}", bytes.len());
         assert!(postcard::from_bytes::<Versioned<Text>>(&bytes).unwrap() == copy);
     }
@@ -90,7 +90,7 @@ fn typed_text_is_saved_in_little_more_than_its_letters() {
 fn an_earlier_release_reads_typed_updates_and_ordinary_parts_but_refuses_a_pack() {
     type Run = (Position, String);
     fn is_read<T: serde::de::DeserializeOwned>(value: &impl serde::Serialize) -> bool {
-        postcard::from_bytes::<T>(&postcard::to_stdvec(value).unwrap()).is_ok()
+        postcard::from_bytes::<T>(&postcard::to_vec(value).unwrap()).is_ok()
     }
     let mut copy = typed(10, 10);
     let (update, _) = copy.edit(0.into(), Splice::insert(10, "y")).unwrap();

@@ -1,6 +1,7 @@
 //! The memory limits of Linux's control groups, version 1 or 2.
 //!
-//! Before 0.39, which needs Rust 1.95, sysinfo reads only the root group. It would miss the limit of a systemd service.
+//! sysinfo counts a group's page cache as used, so after much I/O it reports no available memory. It also reports no
+//! limit where systemd's `ProcSubset` hides `/proc/meminfo`.
 
 use std::fs;
 use std::path::Path;

@@ -10,7 +10,7 @@ const ASSUMED: u64 = if cfg!(target_arch = "wasm32") { 2 << 30 } else { 8 << 30 
 /// cgroups, and its resource limits.
 pub fn limit() -> u64 {
     let groups = cgroup::enclosing().into_iter().map(|group| group.limit);
-    groups.chain(ulimit::least()).fold(total(&machine()), u64::min)
+    groups.chain(ulimit::least()).fold(total(machine().as_ref()), u64::min)
 }
 
 /// Returns the memory that is available to this process now: on the machine, in its cgroups and under its resource
@@ -24,11 +24,11 @@ pub fn available() -> u64 {
 pub fn available_physical() -> u64 {
     let machine = machine();
     // macOS also counts the active pages of other programs as available.
-    let available = match cfg!(target_os = "macos") {
+    let available = machine.as_ref().map(|machine| match cfg!(target_os = "macos") {
         true => machine.total_memory().saturating_sub(machine.used_memory()),
         false => machine.available_memory(),
-    };
-    let available = reported(available).unwrap_or_else(|| total(&machine) / 2);
+    });
+    let available = available.and_then(reported).unwrap_or_else(|| total(machine.as_ref()) / 2);
     cgroup::enclosing().into_iter().map(|group| group.available).fold(available, u64::min)
 }
 
@@ -43,20 +43,22 @@ pub fn resident() -> Option<u64> {
 
 /// Returns the resident memory of the process with this ID, if it exists and the operating system reports it.
 pub fn resident_of(process: u32) -> Option<u64> {
-    let (mut system, process) = (System::new(), Pid::from_u32(process));
+    let mut system = System::new().ok()?;
+    let process = Pid::from_u32(process);
     let memory = ProcessRefreshKind::nothing().with_memory();
     system.refresh_processes_specifics(ProcessesToUpdate::Some(&[process]), false, memory);
     reported(system.process(process)?.memory())
 }
 
-fn machine() -> System {
-    let mut system = System::new();
+/// Returns `None` on a platform that sysinfo does not support.
+fn machine() -> Option<System> {
+    let mut system = System::new().ok()?;
     system.refresh_memory_specifics(MemoryRefreshKind::nothing().with_ram());
-    system
+    Some(system)
 }
 
-fn total(machine: &System) -> u64 {
-    reported(machine.total_memory()).or_else(installed).unwrap_or(ASSUMED)
+fn total(machine: Option<&System>) -> u64 {
+    machine.and_then(|machine| reported(machine.total_memory())).or_else(installed).unwrap_or(ASSUMED)
 }
 
 /// sysinfo returns zero for what it cannot read.
@@ -82,7 +84,7 @@ mod tests {
     #[test]
     fn all_amounts_are_in_bytes() {
         let _held = std::hint::black_box(vec![1_u8; ALLOCATED as usize]);
-        let total = reported(machine().total_memory()).expect("the machine reports its memory");
+        let total = reported(machine().unwrap().total_memory()).expect("the machine reports its memory");
         let amounts = [resident(), resident_of(std::process::id()), Some(available()), Some(limit())];
         if cfg!(target_os = "linux") {
             // A container may show less in `/proc` than its host has.

@@ -120,7 +120,7 @@ fn pieces(value: &impl Patch) -> Vec<Vec<u8>> {
 }
 
 fn encode(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_stdvec(value).expect("a saved value must be serializable")
+    postcard::to_vec(value).expect("a saved value must be serializable")
 }
 
 fn read_back<T: Serialize + DeserializeOwned>(value: &T) -> T {

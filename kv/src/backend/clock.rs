@@ -47,7 +47,7 @@ fn read(file: &Path) -> Option<Countdowns> {
 
 /// Overwrites the start of the file. It is not synced, since losing it only extends leases.
 fn write(countdowns: &Countdowns, file: &Path) -> io::Result<()> {
-    let bytes = postcard::to_stdvec(countdowns).map_err(io::Error::other)?;
+    let bytes = postcard::to_vec(countdowns).map_err(io::Error::other)?;
     let mut options = OpenOptions::new();
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);

@@ -97,7 +97,6 @@ pub trait Backend: Send + Sync + 'static {
     /// The actor that the node runs.
     type Actor: Runnable<Storage: Patch, Request = Self::Request, Indication = Self::Indication>;
 
-    // Rust 1.90 cannot infer these two from the actor.
     type Request: Data + Serialize + DeserializeOwned;
     type Indication: Data + Serialize + DeserializeOwned;
 

@@ -55,7 +55,7 @@ impl Named {
 
     /// Combines the idempotency key with a checksum of the request.
     pub fn of(self, asked: &impl Serialize) -> Identity {
-        let asked = postcard::to_stdvec(asked).expect("it is written as it is in the log");
+        let asked = postcard::to_vec(asked).expect("it is written as it is in the log");
         Identity { name: self.name.into(), checksum: crc32fast::hash(&asked), since: self.since }
     }
 }

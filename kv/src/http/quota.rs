@@ -78,7 +78,9 @@ impl Quota {
 
     fn reserve(&self, bytes: u64, available: u64) -> Option<Reservation<'_>> {
         let before = self.reserved.fetch_add(bytes, Relaxed);
-        Some(Reservation { quota: self, bytes }).filter(|_| before + bytes <= available)
+        // A reservation that is refused must exist too, so that dropping it returns the bytes.
+        let reservation = Reservation { quota: self, bytes };
+        (before + bytes <= available).then_some(reservation)
     }
 }
 

@@ -129,7 +129,7 @@ fn check_outcome(step: &Step<'_>, before: &State, after: &State, max_attempts: u
     };
     let task = task_of(before, worker).map(|(task, _)| task);
     let outcome = match reported {
-        Some((finished, outcome)) => Some(outcome).filter(|_| Some(finished) == task),
+        Some((finished, outcome)) => (Some(finished) == task).then_some(outcome),
         None => task.map(|_| Outcome::Failed(String::new())),
     };
     let is_available = !matches!(after.workers[&worker].status, Status::Unavailable);

@@ -4,6 +4,9 @@
 
 #![allow(missing_docs, dead_code, unused, clippy::all)]
 
+// The first only selects features, and only the code of a mutant names the second.
+use {synod_features as _, synod_models as _};
+
 // The systems use its macros.
 #[macro_use]
 extern crate synod_testkit;

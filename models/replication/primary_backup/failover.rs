@@ -112,7 +112,8 @@ fn group(plans: Plans, detector: Oracle, scripts: Scripts) -> Group {
     let (members, first) = (plans.len(), View::new(0, 0..plans.len()));
     let machine = Arbitration::new(members + 1, first.clone()).expect("the members are processes");
     let server: Server = SingleCopy::new(Id::from(members), machine, |machine, command| {
-        Some(machine.apply(&command)).filter(|_| matches!(command, Command::TestAndSet(_)))
+        let output = machine.apply(&command);
+        matches!(command, Command::TestAndSet(_)).then_some(output)
     });
     let process = |id: usize| {
         let detector = if id + 1 == members { detector.clone() } else { Oracle::new() };

@@ -62,7 +62,7 @@ fn now<T>(future: impl Future<Output = T>) -> T {
 /// Returns seeds: valid and invalid hellos, a welcome and a rejection.
 pub fn seeds() -> Vec<Vec<u8>> {
     fn said(side: u8, version: u16, what: &impl Serialize) -> Vec<u8> {
-        let what = postcard::to_stdvec(what).expect("it can be written");
+        let what = postcard::to_vec(what).expect("it can be written");
         let length = what.len() as u16;
         [&[side], &b"SYNOD\n"[..], &version.to_be_bytes(), &length.to_be_bytes(), &what].concat()
     }

@@ -191,8 +191,8 @@ pub fn seeds() -> Vec<Vec<u8>> {
         changes: changes.iter().map(|(at, bytes)| (*at, bytes.to_vec())).collect(),
         length,
     };
-    let whole = postcard::to_stdvec(&Some(value(2))).expect("it can be written");
-    let change = postcard::to_stdvec(&(vec![(1_u8, vec![7_u8; 3])], vec![0_u8])).expect("it can be written");
+    let whole = postcard::to_vec(&Some(value(2))).expect("it can be written");
+    let change = postcard::to_vec(&(vec![(1_u8, vec![7_u8; 3])], vec![0_u8])).expect("it can be written");
     let inputs = [
         damaged(true, &[], None),
         damaged(false, &[], None),
@@ -212,5 +212,5 @@ pub fn seeds() -> Vec<Vec<u8>> {
         Input::Journal(vec![(u64::MAX, 0, 1, whole.clone())]),
         Input::Journal(vec![(1, 0, u64::MAX, whole)]),
     ];
-    inputs.iter().map(|input| postcard::to_stdvec(input).expect("it can be written")).collect()
+    inputs.iter().map(|input| postcard::to_vec(input).expect("it can be written")).collect()
 }

@@ -151,7 +151,7 @@ fn a_value_and_a_change_in_the_earlier_format_are_read() {
     let (log, of_other) = (read::<Log>(), |number| Transaction { coordinator: Id::from(1), number });
     assert_eq!((log.begun[&named(7)].decision, log.joined[&of_other(3)]), (Some(Decision::Commit), Joined::InDoubt));
     assert_eq!([0, 1, 2, 300].map(|number| log.is_over(of_other(number))), [true, false, true, true]);
-    assert_eq!(postcard::to_stdvec(&read::<scalable::Log>()), postcard::to_stdvec(&log));
+    assert_eq!(postcard::to_vec(&read::<scalable::Log>()), postcard::to_vec(&log));
 }
 
 #[test]

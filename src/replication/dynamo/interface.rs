@@ -146,7 +146,7 @@ impl FromStr for Context {
     fn from_str(token: &str) -> Result<Self, Error> {
         let numbers: Result<Vec<_>, _> = token.split('.').map(|digits| u64::from_str_radix(digits, 16)).collect();
         let Ok([scope, runs @ .., _checksum]) = numbers.as_deref() else { return Err(Error::MalformedContext) };
-        let runs = runs.chunks_exact(3).map(|run| (Id::from(run[0] as usize), run[1], run[2]));
+        let runs = runs.as_chunks::<3>().0.iter().map(|run| (Id::from(run[0] as usize), run[1], run[2]));
         let context = Context { scope: *scope, clock: Clock(runs.collect()) };
         if context.to_string() == token { Ok(context) } else { Err(Error::MalformedContext) }
     }

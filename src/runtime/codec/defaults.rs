@@ -1,7 +1,9 @@
 //! Decodes a value that ends before the last fields of a struct, so that `#[serde(default)]` applies to them.
 
-use postcard::{Deserializer as Postcard, Error};
-use serde::de::{self, Deserialize, DeserializeSeed, IntoDeserializer, Visitor};
+use crate::encoding::PostcardError as Error;
+use postcard::Deserializer as Postcard;
+use serde::de::value::U32Deserializer;
+use serde::de::{self, Deserialize, DeserializeSeed, Visitor};
 
 /// The bytes that are left. Structs and enums are decoded here, and everything else by postcard.
 pub(super) struct Truncated<'d>(pub &'d [u8]);
@@ -65,7 +67,7 @@ impl<'d> de::EnumAccess<'d> for &mut Truncated<'d> {
 
     fn variant_seed<S: DeserializeSeed<'d>>(self, seed: S) -> Result<(S::Value, Self), Error> {
         let index = u32::deserialize(&mut *self)?;
-        Ok((seed.deserialize(index.into_deserializer())?, self))
+        Ok((seed.deserialize(U32Deserializer::<Error>::new(index))?, self))
     }
 }
 

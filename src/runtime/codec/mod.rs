@@ -221,12 +221,17 @@ impl Encoder {
         self.varying = None;
         prefix.clone_into(&mut self.bytes);
         self.scratch.clear();
-        postcard::to_io(value, &mut self.bytes).map_err(|error| Error::needs_names(&error))?;
+        postcard::to_extend(value, &mut self.bytes).map_err(|error| match error {
+            postcard::SerializerError::SeqLengthUnknown => {
+                Error::needs_names(&"the length of a sequence or map must be known")
+            }
+            _ => Error::needs_names(&"the value cannot be serialized"),
+        })?;
         let bytes = &self.bytes[prefix.len()..];
         self.scratch.reserve(bytes.len());
         let copy = postcard::take_from_bytes::<T>(bytes).ok().filter(|(_, rest)| rest.is_empty());
-        let again = copy.and_then(|(copy, _)| postcard::to_io(&copy, &mut self.scratch).ok());
-        round_trip::compare(again.map(|it| &it[..]), bytes).map_err(|error| Error::needs_names(&error))
+        let again = copy.and_then(|(copy, _)| postcard::to_extend(&copy, &mut self.scratch).ok());
+        round_trip::compare(again.map(|()| &self.scratch[..]), bytes).map_err(|error| Error::needs_names(&error))
     }
 }
 
@@ -288,7 +293,9 @@ pub(super) fn find_name<T: Serialize>(value: &T, names: &BTreeSet<String>) -> Re
 fn decode_postcard<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Error> {
     let decoded = postcard::take_from_bytes(bytes).or_else(|error| {
         let mut truncated = Truncated(bytes);
-        T::deserialize(&mut truncated).map(|value| (value, truncated.0)).or(Err(Error::new(&error)))
+        T::deserialize(&mut truncated)
+            .map(|value| (value, truncated.0))
+            .or(Err(Error::new(&crate::encoding::cause(&error))))
     });
     match decoded? {
         (value, []) => Ok(value),

@@ -66,13 +66,16 @@ impl File {
     }
 
     pub fn sync_data(&self) -> io::Result<()> {
-        forward!(self, sync_data())
+        match self {
+            File::Real(file) => file.sync_data(),
+            File::Simulated(file) => Ok(file.sync_data()?),
+        }
     }
 
     pub fn sync_all(&self) -> io::Result<()> {
         match self {
             File::Real(file) => file.sync_all(),
-            File::Simulated(file) => file.sync_data(),
+            File::Simulated(file) => Ok(file.sync_data()?),
         }
     }
 
@@ -88,11 +91,11 @@ impl File {
     }
 
     /// Returns the file for access at arbitrary positions.
-    pub fn into_backend(self) -> Result<Box<dyn StorageBackend>, redb::Error> {
-        Ok(match self {
-            File::Real(file) => Box::new(FileBackend::new(file)?),
+    pub fn into_backend(self) -> Box<dyn StorageBackend> {
+        match self {
+            File::Real(file) => Box::new(FileBackend::new(file)),
             File::Simulated(file) => Box::new(file),
-        })
+        }
     }
 }
 

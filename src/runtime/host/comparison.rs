@@ -31,7 +31,7 @@ impl Comparison {
 
     /// Replaces the digest that the peers get.
     pub fn publish(fingerprints: &Fingerprints, digest: &impl Serialize) {
-        fingerprints.publish(postcard::to_stdvec(digest).expect("numbers can be encoded"));
+        fingerprints.publish(postcard::to_vec(digest).expect("numbers can be encoded"));
     }
 
     /// Returns what each member has published last.

@@ -117,6 +117,5 @@ pub trait Outbox<W>: Send + 'static {
 /// assert_eq!(synod::runtime::transport::size_on_wire(&("tea", 300_u64)), 4 + 2);
 /// ```
 pub fn size_on_wire<T: serde::Serialize>(value: &T) -> u64 {
-    postcard::serialize_with_flavor(value, postcard::ser_flavors::Size::default())
-        .map_or(u64::MAX, |size: usize| size as u64)
+    postcard::serialized_size(value).map_or(u64::MAX, |size| size as u64)
 }

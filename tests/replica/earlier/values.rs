@@ -35,14 +35,14 @@ pub async fn typed_text(case: Case) {
     other.edit(1.into(), Splice::insert(9, "s")).unwrap();
     text.merge(&other);
     assert_eq!(text.value.to_string(), "tea, cafés time!");
-    assert_eq!(postcard::from_bytes(&postcard::to_stdvec(&text).unwrap()), Ok(text));
+    assert_eq!(postcard::from_bytes(&postcard::to_vec(&text).unwrap()), Ok(text));
 }
 
 /// One author typed 30 letters at the top of "BC" and nested three pairs; the other made four edits meanwhile.
 pub async fn nested_text(case: Case) {
     let bytes = case.bytes("postcard");
     let earlier: (Versioned<Text>, Versioned<Text>, Vec<Update>) = postcard::from_bytes(&bytes).unwrap();
-    assert_eq!(postcard::to_stdvec(&earlier).unwrap(), bytes);
+    assert_eq!(postcard::to_vec(&earlier).unwrap(), bytes);
     let (mut merged, mut other, updates) = earlier;
     let mut applied = merged.clone();
     updates.into_iter().for_each(|update| drop(applied.apply(1.into(), update)));

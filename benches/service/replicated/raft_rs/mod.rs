@@ -48,7 +48,7 @@ impl Service for Client {
 
     async fn put(&self, put: Put) -> Result<(), Error> {
         let (reply, answer) = oneshot::channel();
-        self.calls.send((postcard::to_stdvec(&put)?, reply))?;
+        self.calls.send((postcard::to_vec(&put)?, reply))?;
         Ok(answer.await?)
     }
 
@@ -111,7 +111,8 @@ async fn receive(stream: TcpStream, events: Events) -> std::io::Result<()> {
     let mut stream = BufReader::with_capacity(256 << 10, stream);
     let mut frame = Vec::new();
     loop {
-        frame.resize(stream.read_u32_le().await? as usize, 0);
+        let length = stream.read_u32_le().await? as usize;
+        frame.resize(length, 0);
         stream.read_exact(&mut frame).await?;
         let _ = events.send(Event::Message(Message::parse_from_bytes(&frame)?.into()));
     }

@@ -72,7 +72,8 @@ impl Conjuncts {
             self.look_up(state, update_ends);
         }
         let Some(keys) = &self.keys else { return evaluate() };
-        let (bit, pairs) = (1 << property, Some(&mut self.pairs[property]).filter(|_| self.each == Each::Pair));
+        let bit = 1 << property;
+        let pairs = (self.each == Each::Pair).then_some(&mut self.pairs[property]);
         let mut pairs = pairs.and_then(|pairs| (!pairs.has_all(state, &self.in_flight)).then_some(pairs));
         if self.holding & self.evaluated & bit != 0 && pairs.is_none() {
             return Ok(true);

@@ -35,7 +35,7 @@ impl Spool {
 
     /// Appends an event that holds this number of values.
     pub fn push(&mut self, client: u32, event: &Located, values: usize) -> Result<(), String> {
-        let encoding = postcard::to_stdvec(&(client, event)).expect("every event has an encoding");
+        let encoding = postcard::to_vec(&(client, event)).expect("every event has an encoding");
         let length = u32::try_from(encoding.len()).expect("the size of an event is limited").to_le_bytes();
         self.file.write_all(&length).and_then(|()| self.file.write_all(&encoding)).map_err(file_error)?;
         self.events += 1;

@@ -124,7 +124,7 @@ fn check_full(
     let started = after.rounds.get(&handle).filter(|round| round.version > chunk.proposed).map(|round| &round.members);
     assert_eq!(
         started,
-        Some(&others).filter(|_| is_current && (is_replaceable || is_dispensable)),
+        (is_current && (is_replaceable || is_dispensable)).then_some(&others),
         "a full replica must be dropped exactly if others suffice"
     );
     if started.is_some() {

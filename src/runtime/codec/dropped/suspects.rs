@@ -129,12 +129,12 @@ impl<'d> Search<'d> {
         let inner = context.inside(stored, &children)?;
         let counterparts = written.children()?;
         let mut unpaired = HashMap::<&[u8], Vec<&[Item<'_>]>>::new();
-        for entry in counterparts.chunks_exact(2).rev() {
+        for entry in counterparts.as_chunks::<2>().0.iter().rev() {
             unpaired.entry(entry[0].bytes).or_default().push(entry);
         }
         let mut is_replaced = false;
         let mut lost = Vec::new();
-        for entry in children.chunks_exact(2) {
+        for entry in children.as_chunks::<2>().0 {
             let at_value = inner.at(context.place.under(entry[0].fingerprint()?));
             match unpaired.get_mut(entry[0].bytes).and_then(Vec::pop) {
                 Some(counterpart) => is_replaced |= self.compare(entry[1], counterpart[1], at_value)?,
@@ -217,7 +217,7 @@ impl<'d> Search<'d> {
                 self.suspect(item, Kind::Repetition(position), Fate::Changed, context);
             }
         } else if let Token::Map(_) = item.token()? {
-            for entry in children.chunks_exact(2) {
+            for entry in children.as_chunks::<2>().0 {
                 let name = entry[0].fingerprint()?;
                 let at_value = inner.at(context.place.under(name));
                 if entry[0].text().is_none() {

@@ -7,7 +7,7 @@ use super::pages::{PAGE, Pages};
 use super::{Operation, Process, thread};
 use crate::random::Random;
 use crate::runtime::env::lock;
-use redb::StorageBackend;
+use redb::{BackendError, StorageBackend};
 use std::ffi::OsString;
 use std::fs::TryLockError;
 use std::io::{self, ErrorKind, Read, Write};
@@ -79,7 +79,10 @@ impl<'p> Location<'p> {
             }
         };
         let file = OpenFile { process: self.process, path: self.path.into(), inode, position: 0, lock: Arc::default() };
-        if truncates { file.set_len(0).map(|()| file) } else { Ok(file) }
+        if truncates {
+            file.set_len(0)?;
+        }
+        Ok(file)
     }
 
     pub fn inode(&self) -> io::Result<u64> {
@@ -146,7 +149,9 @@ pub struct OpenFile {
 
 impl OpenFile {
     pub fn truncate(&mut self, length: u64) -> io::Result<()> {
-        self.set_len(length).map(|()| self.position = length)
+        self.set_len(length)?;
+        self.position = length;
+        Ok(())
     }
 
     pub fn try_lock(&self) -> Result<(), TryLockError> {
@@ -160,22 +165,22 @@ impl OpenFile {
 }
 
 impl StorageBackend for OpenFile {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> Result<u64, BackendError> {
         Ok(lock(&self.inode).content.image.len() as u64)
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
         self.process.begin_read(&self.path)?;
-        lock(&self.inode).content.read(offset as usize, out)
+        Ok(lock(&self.inode).content.read(offset as usize, out)?)
     }
 
-    fn set_len(&self, length: u64) -> io::Result<()> {
-        self.process
-            .begin_change(&self.path, 0)
-            .map(|()| lock(&self.inode).content.change(Change::Length(length as usize)))
+    fn set_len(&self, length: u64) -> Result<(), BackendError> {
+        self.process.begin_change(&self.path, 0)?;
+        lock(&self.inode).content.change(Change::Length(length as usize));
+        Ok(())
     }
 
-    fn sync_data(&self) -> io::Result<()> {
+    fn sync_data(&self) -> Result<(), BackendError> {
         self.process.begin_sync(&self.path)?;
         let synced = self.process.faults(|faults| faults.attempt(Operation::Sync, &self.path));
         let content = &mut lock(&self.inode).content;
@@ -183,10 +188,10 @@ impl StorageBackend for OpenFile {
             Ok(()) => content.sync(),
             Err(_) => content.fail_sync(&mut Random::new(self.process.world().random())),
         }
-        synced
+        Ok(synced?)
     }
 
-    fn write(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, bytes: &[u8]) -> Result<(), BackendError> {
         if offset + bytes.len() as u64 > self.len()? {
             self.process.begin_growth()?;
         }
@@ -195,7 +200,7 @@ impl StorageBackend for OpenFile {
         let world = self.process.world();
         let bytes = match begun {
             Ok(()) => bytes,
-            Err(_) if was_killed => return begun,
+            Err(_) if was_killed => return Ok(begun?),
             // A write that fails may have written some whole pages.
             Err(_) => {
                 let end = offset as usize + world.below(bytes.len().max(1));
@@ -211,7 +216,7 @@ impl StorageBackend for OpenFile {
             }
             content.change(Change::Write(offset as usize, bytes.to_vec()));
         }
-        begun
+        Ok(begun?)
     }
 }
 

@@ -147,7 +147,7 @@ mod tests {
     #[test]
     fn the_marker_for_comparisons_is_stored_as_the_removal_of_member_65535() {
         let stored = [1, 0xff, 0xff, 0x03, 2];
-        assert_eq!(postcard::to_stdvec(&Command::Compare).unwrap(), stored);
+        assert_eq!(postcard::to_vec(&Command::Compare).unwrap(), stored);
         assert_eq!(postcard::from_bytes::<Command>(&stored).unwrap(), Command::Compare);
         assert_eq!(postcard::from_bytes::<Command>(&[1, 7, 2]).unwrap(), Command::Member(7, Role::Removed));
     }

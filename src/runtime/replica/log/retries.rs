@@ -64,7 +64,7 @@ impl LastCommands {
     pub fn encode(&self) -> Vec<Blob> {
         let encode = |digests: &[(&u64, &Digest)]| {
             let map = BTreeMap::from_iter(digests.iter().copied());
-            Blob::from(&postcard::to_stdvec(&map).expect("it is plain data")[..])
+            Blob::from(&postcard::to_vec(&map).expect("it is plain data")[..])
         };
         self.newest_first().chunks(CHUNK).map(encode).collect()
     }

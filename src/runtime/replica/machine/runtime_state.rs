@@ -8,6 +8,7 @@ use super::context::Context;
 use super::journaled::State;
 use super::keys::{self, Keys, Name, Record};
 use super::locks::{standalone, table::Table};
+use crate::encoding::cause;
 use crate::runtime::codec::Digest;
 use crate::runtime::env::Tunable;
 use crate::runtime::replica::error::MachineError;
@@ -169,11 +170,12 @@ fn converted(record: Record, version: u32, upgrades: &Upgrades) -> Record {
 
 impl Part {
     fn encode(&self) -> Vec<u8> {
-        postcard::to_extend(self, vec![RUNTIME]).expect("it is plain data")
+        postcard::serialize_with_flavor(self, vec![RUNTIME]).expect("it is plain data")
     }
 
     fn decode(part: &[u8]) -> Result<Self, MachineError> {
         postcard::from_bytes(&part[1..])
+            .map_err(|error| cause(&error))
             .map_err(|error| format!("cannot decode a snapshot part ({error}); use a newer version of Synod").into())
     }
 }

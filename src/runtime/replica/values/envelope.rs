@@ -5,6 +5,7 @@
 use super::encoding::{Blob, RUNTIME};
 use super::lock::Operation;
 use super::tag::Tag;
+use crate::encoding::cause;
 use crate::runtime::codec::Encoding;
 use crate::runtime::replica::error::MachineError;
 use serde::{Deserialize, Serialize};
@@ -56,7 +57,7 @@ impl Envelope {
 
     /// Joins the envelope and an [embedded](Encoding::embed) command, for a journal or a transfer.
     pub fn wrap(&self, command: &[u8]) -> Vec<u8> {
-        let mut entry = postcard::to_extend(self, vec![RUNTIME]).expect("it is plain data");
+        let mut entry = postcard::serialize_with_flavor(self, vec![RUNTIME]).expect("it is plain data");
         entry.extend_from_slice(command);
         entry
     }
@@ -68,6 +69,7 @@ impl Envelope {
             return Ok((None, entry));
         };
         let (envelope, command) = postcard::take_from_bytes(rest)
+            .map_err(|error| cause(&error))
             .map_err(|error| format!("cannot decode a command's envelope ({error}); use a newer version of Synod"))?;
         Ok((Some(envelope), command))
     }

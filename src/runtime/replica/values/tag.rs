@@ -63,7 +63,7 @@ mod tests {
             (Tag::new(3, Encoding::Postcard), &[3]),
             (Tag::new(3, Encoding::Cbor), &[0x83, 0x80, 0x80, 0x80, 0x08]),
         ] {
-            assert_eq!(postcard::to_stdvec(&tag).unwrap(), bytes);
+            assert_eq!(postcard::to_vec(&tag).unwrap(), bytes);
             assert_eq!(postcard::from_bytes::<Tag>(bytes).unwrap(), tag);
         }
     }

@@ -288,7 +288,7 @@ impl Extension for Exchanges {
     /// Synod 0.1.1 expects the origin and the roster before the view.
     fn encode_view(&self, own: &Map<String, Value>, view: &View) -> Option<Vec<u8>> {
         let roster = Roster::of_voters(view.founders, &view.changes.clone().at(view.version));
-        let prefix = postcard::to_stdvec(&(u32::deserialize(own.get(ORIGIN)?).ok()?, roster)).ok()?;
+        let prefix = postcard::to_vec(&(u32::deserialize(own.get(ORIGIN)?).ok()?, roster)).ok()?;
         Some([prefix, serde_json::to_vec(view).ok()?].concat())
     }
 

@@ -7,7 +7,7 @@
 use super::head;
 use super::medium::{self, Medium};
 use crate::runtime::env::{Tunable, lock};
-use redb::StorageBackend;
+use redb::{BackendError, StorageBackend};
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::Mutex;
@@ -44,23 +44,23 @@ impl Body {
 }
 
 impl StorageBackend for Body {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> Result<u64, BackendError> {
         Ok(self.flushed()?.len()?.saturating_sub(head::LENGTH))
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
         self.flushed()?.read(behind_head(offset)?, out)
     }
 
-    fn set_len(&self, len: u64) -> io::Result<()> {
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
         self.flushed()?.set_len(behind_head(len)?)
     }
 
-    fn sync_data(&self) -> io::Result<()> {
-        medium::sync(self.flushed()?, &self.medium)
+    fn sync_data(&self) -> Result<(), BackendError> {
+        Ok(medium::sync(self.flushed()?, &self.medium)?)
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         let (start, mut held) = (behind_head(offset)?, lock(&self.held));
         let before = held.range(..start.saturating_add(data.len() as u64)).next_back();
         let overlaps = before.is_some_and(|(other, bytes)| start.saturating_sub(*other) < bytes.len() as u64);
@@ -72,8 +72,9 @@ impl StorageBackend for Body {
         Ok(())
     }
 
-    fn close(&self) -> io::Result<()> {
-        self.flushed().map(drop)
+    fn close(&self) -> Result<(), BackendError> {
+        self.flushed()?;
+        Ok(())
     }
 }
 

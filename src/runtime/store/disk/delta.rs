@@ -40,7 +40,8 @@ impl Segment<'_> {
 /// Returns the delta that turns `old` into `new`.
 pub fn between(old: &[u8], new: &[u8]) -> Vec<u8> {
     // Of equal blocks the first is kept, whose match can be the longest.
-    let blocks = HashMap::from_iter(old.chunks_exact(BLOCK).map(hash).zip(0..old.len() / BLOCK).rev());
+    let blocks =
+        HashMap::from_iter(old.as_chunks::<BLOCK>().0.iter().map(|block| hash(block)).zip(0..old.len() / BLOCK).rev());
     let (mut segments, mut done) = (Vec::new(), 0);
     // In repetitive data, only a block that includes the last mismatch shows where the old bytes continue.
     while let Some((in_old, in_new)) = find_block(&blocks, old, new, usize::saturating_sub(done, BLOCK - 1)) {
@@ -54,7 +55,7 @@ pub fn between(old: &[u8], new: &[u8]) -> Vec<u8> {
     }
     segments.push(Segment::New(&new[done..]));
     segments.retain(|segment| segment.len() > 0);
-    postcard::to_stdvec(&segments).expect("segments are plain data")
+    postcard::to_vec(&segments).expect("segments are plain data")
 }
 
 fn hash(block: &[u8]) -> u64 {
@@ -76,7 +77,8 @@ fn find_block(blocks: &HashMap<u64, usize>, old: &[u8], new: &[u8], from: usize)
 }
 
 fn common_prefix(one: &[u8], other: &[u8]) -> usize {
-    let equal = BLOCK * one.chunks_exact(BLOCK).zip(other.chunks_exact(BLOCK)).take_while(|(a, b)| a == b).count();
+    let blocks = one.as_chunks::<BLOCK>().0.iter().zip(other.as_chunks::<BLOCK>().0);
+    let equal = BLOCK * blocks.take_while(|(a, b)| a == b).count();
     equal + one[equal..].iter().zip(&other[equal..]).take_while(|(a, b)| a == b).count()
 }
 
@@ -151,7 +153,7 @@ mod tests {
 
     #[test]
     fn a_delta_of_another_value_is_refused() {
-        let copy = |start, length| postcard::to_stdvec(&vec![Segment::Old { start, length }]).unwrap();
+        let copy = |start, length| postcard::to_vec(&vec![Segment::Old { start, length }]).unwrap();
         for wrong in [copy(1, 3), copy(4, 1), copy(usize::MAX, 2), copy(1, usize::MAX), vec![9]] {
             assert_eq!(apply(b"abc", &[copy(0, 3), wrong.clone()]), None);
             assert_eq!(apply(b"abc", &[wrong]), None);

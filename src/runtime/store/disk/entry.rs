@@ -2,6 +2,7 @@
 
 use super::Fault;
 use super::record::{Kind, Sealed};
+use crate::encoding::cause;
 use crate::runtime::env::Tunable;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -124,7 +125,7 @@ impl Entry {
 
 /// Serialises a value.
 pub(super) fn encode(value: &impl Serialize) -> Result<Vec<u8>, Fault> {
-    postcard::to_stdvec(value).map_err(unwritable)
+    postcard::to_vec(value).map_err(unwritable)
 }
 
 pub(super) fn unwritable(what: impl Display) -> Fault {
@@ -136,6 +137,6 @@ pub(super) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Fault> {
     match postcard::take_from_bytes(bytes) {
         Ok((value, [])) => Ok(value),
         Ok((_, left)) => Err(mistyped(format!("{} of {} bytes were left over", left.len(), bytes.len()))),
-        Err(error) => Err(mistyped(error.to_string())),
+        Err(error) => Err(mistyped(cause(&error).into())),
     }
 }

@@ -159,6 +159,12 @@ impl From<io::Error> for Fault {
     }
 }
 
+impl From<redb::BackendError> for Fault {
+    fn from(error: redb::BackendError) -> Self {
+        io::Error::from(error).into()
+    }
+}
+
 impl From<redb::Error> for Fault {
     fn from(error: redb::Error) -> Self {
         match error {

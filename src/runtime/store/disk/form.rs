@@ -1,6 +1,8 @@
 //! How the storage writes values: whole, or as changes.
 
+use crate::encoding::PostcardError;
 use crate::runtime::store::Patch;
+use postcard::SerializerError;
 use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Serialize};
 use synod_core::runtime::round_trip::{self, Misread};
@@ -11,7 +13,7 @@ pub trait Form<S>: sealed::Form<S> {}
 impl<S, F: sealed::Form<S>> Form<S> for F {}
 
 pub(super) mod sealed {
-    use super::{DeserializeOwned, Misread, Serialize};
+    use super::{DeserializeOwned, Misread, PostcardError, Serialize, SerializerError};
 
     /// A form that writes changes.
     pub trait Incremental: 'static {
@@ -41,7 +43,7 @@ pub(super) mod sealed {
         fn follow(value: &mut S, now: &S, change: Self::Change);
 
         /// Serialises the piece with this number.
-        fn piece(value: &S, number: usize) -> Option<postcard::Result<Vec<u8>>>;
+        fn piece(value: &S, number: usize) -> Option<Result<Vec<u8>, SerializerError<!, !>>>;
 
         /// Refuses a piece that would be read back as something else.
         fn try_piece(value: &S, piece: &[u8]) -> Result<(), Misread>;
@@ -50,7 +52,7 @@ pub(super) mod sealed {
         fn without_pieces(value: &S) -> Option<S>;
 
         /// Adds the next piece.
-        fn add_piece(value: &mut S, piece: &[u8]) -> postcard::Result<()>;
+        fn add_piece(value: &mut S, piece: &[u8]) -> Result<(), PostcardError>;
 
         /// Returns whether two values have the same pieces.
         fn has_pieces_of(value: &S, other: &S) -> bool;
@@ -103,7 +105,7 @@ impl<S> sealed::Form<S> for Whole {
         match change {}
     }
 
-    fn piece(_: &S, _: usize) -> Option<postcard::Result<Vec<u8>>> {
+    fn piece(_: &S, _: usize) -> Option<Result<Vec<u8>, SerializerError<!, !>>> {
         None
     }
 
@@ -115,8 +117,8 @@ impl<S> sealed::Form<S> for Whole {
         None
     }
 
-    fn add_piece(_: &mut S, _: &[u8]) -> postcard::Result<()> {
-        Err(postcard::Error::custom("whole values have no pieces"))
+    fn add_piece(_: &mut S, _: &[u8]) -> Result<(), PostcardError> {
+        Err(PostcardError::custom("whole values have no pieces"))
     }
 
     fn has_pieces_of(_: &S, _: &S) -> bool {
@@ -153,8 +155,8 @@ impl<S: Patch, F: sealed::Incremental> sealed::Form<S> for F {
         value.follow(now, change);
     }
 
-    fn piece(value: &S, number: usize) -> Option<postcard::Result<Vec<u8>>> {
-        value.piece(number).map(|piece| postcard::to_stdvec(&piece))
+    fn piece(value: &S, number: usize) -> Option<Result<Vec<u8>, SerializerError<!, !>>> {
+        value.piece(number).map(|piece| postcard::to_vec(&piece))
     }
 
     fn try_piece(value: &S, piece: &[u8]) -> Result<(), Misread> {
@@ -168,13 +170,10 @@ impl<S: Patch, F: sealed::Incremental> sealed::Form<S> for F {
         Some(value.without_pieces())
     }
 
-    fn add_piece(value: &mut S, piece: &[u8]) -> postcard::Result<()> {
+    fn add_piece(value: &mut S, piece: &[u8]) -> Result<(), PostcardError> {
         let mut reader = postcard::Deserializer::from_bytes(piece);
         value.add_piece(&mut reader)?;
-        match reader.finalize()? {
-            [] => Ok(()),
-            left => Err(postcard::Error::custom(format!("{} of {} bytes were left over", left.len(), piece.len()))),
-        }
+        if reader.finalize()?.is_empty() { Ok(()) } else { Err(PostcardError::TrailingBytes) }
     }
 
     fn has_pieces_of(value: &S, other: &S) -> bool {

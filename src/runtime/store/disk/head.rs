@@ -25,6 +25,7 @@
 //! those bytes unchanged.
 
 use super::{Fault, Owner};
+use crate::encoding::cause;
 #[cfg(doc)]
 use crate::runtime::store::History;
 use crate::runtime::store::Moment;
@@ -85,7 +86,7 @@ pub(super) fn encode(owner: &Owner) -> Result<Vec<u8>, Fault> {
     let mut page = vec![0; LENGTH as usize];
     page[..OWNER_AT].copy_from_slice(&mark(FIRST));
     postcard::to_slice(owner, &mut page[OWNER_AT..OWNER_CHECKSUM_AT])
-        .map_err(|error| Fault::Unwritable { what: error.to_string() })?;
+        .map_err(|_| Fault::Unwritable { what: "the owner field does not fit into the header".into() })?;
     seal(&mut page, OWNER_CHECKSUM_AT);
     page[..OWNER_AT].copy_from_slice(&mark(FORMAT));
     Ok(page)
@@ -112,7 +113,7 @@ pub(super) fn decode(page: &[u8]) -> Result<Head, Fault> {
         return Err(Fault::torn("checksum mismatch in the owner field"));
     }
     let owner = postcard::from_bytes(&page[OWNER_AT..OWNER_CHECKSUM_AT])
-        .map_err(|error| Fault::torn(format!("cannot decode the owner field: {error}")))?;
+        .map_err(|error| Fault::torn(format!("cannot decode the owner field: {}", cause(&error))))?;
     let witnessed = WITNESSES_AT.into_iter().filter_map(|place| witness(&page[place..])).max();
     let unsynced = &page[UNSYNCED_AT..];
     let unsynced = sealed(unsynced, 16).then(|| Boot(u128::from_le_bytes(array(unsynced, 0))));
@@ -135,7 +136,7 @@ fn mark(format: u32) -> [u8; OWNER_AT] {
 
 /// Sets the format. The change is within one sector, so a loss of power leaves either the old format or the new one.
 pub(super) fn note_format(medium: &dyn StorageBackend, format: u32) -> io::Result<()> {
-    medium.write(0, &mark(format))
+    Ok(medium.write(0, &mark(format))?)
 }
 
 /// Writes a witness of the commit with this number.
@@ -149,7 +150,7 @@ pub(super) fn testify(medium: &dyn StorageBackend, commit: u64) -> io::Result<()
     let mut bytes = [0; WITNESS_LENGTH];
     bytes[..8].copy_from_slice(&commit.to_le_bytes());
     seal(&mut bytes, 8);
-    medium.write(earlier as u64, &bytes)
+    Ok(medium.write(earlier as u64, &bytes)?)
 }
 
 /// Sets or clears the boot of the machine in which a sync has failed.
@@ -159,7 +160,7 @@ pub(super) fn note_unsynced(medium: &dyn StorageBackend, boot: Option<Boot>) -> 
         bytes[..16].copy_from_slice(&name.to_le_bytes());
         seal(&mut bytes, 16);
     }
-    medium.write(UNSYNCED_AT as u64, &bytes)
+    Ok(medium.write(UNSYNCED_AT as u64, &bytes)?)
 }
 
 /// Writes the starting positions of incarnations, which become durable with the next commit.
@@ -167,7 +168,7 @@ pub(super) fn note_beginnings(medium: &dyn StorageBackend, beginnings: &[Moment]
     let mut bytes = [0; BEGINNINGS_LENGTH];
     postcard::to_slice(beginnings, &mut bytes[..BEGINNINGS_LENGTH - 4]).map_err(io::Error::other)?;
     seal(&mut bytes, BEGINNINGS_LENGTH - 4);
-    medium.write(BEGINNINGS_AT as u64, &bytes)
+    Ok(medium.write(BEGINNINGS_AT as u64, &bytes)?)
 }
 
 fn witness(bytes: &[u8]) -> Option<u64> {

@@ -5,7 +5,7 @@ use super::directory::sync_directory;
 use super::head::{self, Boot};
 use crate::runtime::env::fs::{File, Lock, Mode};
 use crate::runtime::env::{self, Tunable};
-use redb::StorageBackend;
+use redb::{BackendError, StorageBackend};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::PathBuf;
@@ -40,29 +40,29 @@ pub(super) struct InDirectory {
 }
 
 impl InDirectory {
-    pub fn new(file: File, lock: Option<Lock>, directory: PathBuf, is_writable: bool) -> Result<Self, redb::Error> {
-        Ok(InDirectory { file: file.into_backend()?, directory, is_writable, _lock: lock })
+    pub fn new(file: File, lock: Option<Lock>, directory: PathBuf, is_writable: bool) -> Self {
+        InDirectory { file: file.into_backend(), directory, is_writable, _lock: lock }
     }
 }
 
 impl StorageBackend for InDirectory {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> Result<u64, BackendError> {
         self.file.len()
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
         self.file.read(offset, out)
     }
 
-    fn set_len(&self, len: u64) -> io::Result<()> {
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
         self.file.set_len(len)
     }
 
-    fn sync_data(&self) -> io::Result<()> {
+    fn sync_data(&self) -> Result<(), BackendError> {
         self.file.sync_data()
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         self.file.write(offset, data)
     }
 }
@@ -80,7 +80,7 @@ impl Ground for InDirectory {
         if wanted {
             sync_directory(&self.directory)?;
         }
-        Ok(Arc::new(InDirectory::new(file, None, self.directory.clone(), self.is_writable).map_err(io::Error::other)?))
+        Ok(Arc::new(InDirectory::new(file, None, self.directory.clone(), self.is_writable)))
     }
 }
 
@@ -88,7 +88,7 @@ impl Ground for InDirectory {
 pub(super) fn sync(medium: &Medium, store: &Medium) -> io::Result<()> {
     // This includes a sync that failed because the disk is full: the lost content may still be readable, so a later
     // sync would prove nothing.
-    medium.sync_data().map_err(|error| {
+    medium.sync_data().map_err(io::Error::from).map_err(|error| {
         // If the mark cannot be written either, nothing more can be done.
         head::note_unsynced(&**store, Some(store.boot())).ok();
         io::Error::other(format!("fsync failed ({error}); restart the machine, or replace the disk"))
@@ -168,11 +168,11 @@ impl Rehearsal {
 }
 
 impl StorageBackend for Rehearsal {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> Result<u64, BackendError> {
         Ok(self.written().len)
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
         let written = self.written();
         within(&written, offset, out.len())?;
         let (first, end) = (offset / PAGE as u64, offset + out.len() as u64);
@@ -190,7 +190,7 @@ impl StorageBackend for Rehearsal {
         Ok(())
     }
 
-    fn set_len(&self, len: u64) -> io::Result<()> {
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
         let mut written = self.written();
         if len < written.len {
             written.beneath = written.beneath.min(len);
@@ -203,11 +203,11 @@ impl StorageBackend for Rehearsal {
         Ok(())
     }
 
-    fn sync_data(&self) -> io::Result<()> {
+    fn sync_data(&self) -> Result<(), BackendError> {
         Ok(())
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         let mut written = self.written();
         within(&written, offset, data.len())?;
         for (page, start, at, length) in touched(offset, data.len()) {

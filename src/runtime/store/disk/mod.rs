@@ -416,7 +416,7 @@ fn existing(directory: &Path, is_writable: bool) -> Result<Medium, Fault> {
 /// Returns the medium of a file, locked against other opens until it is closed.
 fn locked(file: File, directory: &Path, is_writable: bool) -> Result<Medium, Fault> {
     match file.try_lock() {
-        Ok(lock) => Ok(Arc::new(InDirectory::new(file, Some(lock), directory.into(), is_writable)?)),
+        Ok(lock) => Ok(Arc::new(InDirectory::new(file, Some(lock), directory.into(), is_writable))),
         Err(TryLockError::WouldBlock) => Err(Fault::InUse),
         Err(TryLockError::Error(error)) => Err(error.into()),
     }

@@ -6,6 +6,7 @@ use super::form::sealed::Form;
 use super::medium::Medium;
 use super::pieces::{Pieces, Place};
 use super::reader::decode_whole;
+use crate::encoding::cause;
 use crate::runtime::codec::Encoding;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -114,7 +115,7 @@ pub(super) fn read<S: Serialize + DeserializeOwned, F: Form<S>>(
     let mut value = value.ok_or_else(|| Fault::torn("the pieces contain no value"))?;
     for place in places {
         pieces.read(place, &mut bytes)?;
-        F::add_piece(&mut value, &bytes).map_err(|error| Fault::Mistyped { what: error.to_string() })?;
+        F::add_piece(&mut value, &bytes).map_err(|error| Fault::Mistyped { what: cause(&error).into() })?;
     }
     Ok((value, encoding))
 }

@@ -1,6 +1,7 @@
 //! The data flow: pushes, reads and queries to a shadow master, on TCP connections of their own.
 
 use super::progress::Progress;
+use crate::encoding::cause;
 use crate::replication::gfs::{Answer, Attempt, Error, Handle, Query, Version};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -42,13 +43,13 @@ pub(super) struct Piece {
 pub(super) type Shadowed = Result<Answer, Error>;
 
 pub(super) async fn send(stream: &mut (impl AsyncWrite + Unpin), header: &impl Serialize) -> io::Result<()> {
-    let body = postcard::to_stdvec(header).map_err(io::Error::other)?;
+    let body = postcard::to_vec(header).map_err(io::Error::other)?;
     let (length, checksum) = ((body.len() as u32).to_be_bytes(), crc32fast::hash(&body).to_be_bytes());
     stream.write_all(&[&length[..], &checksum, &body].concat()).await
 }
 
 pub(super) async fn receive<T: DeserializeOwned>(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<T> {
-    postcard::from_bytes(&receive_frame(stream).await?).map_err(io::Error::other)
+    postcard::from_bytes(&receive_frame(stream).await?).map_err(|error| io::Error::other(cause(&error)))
 }
 
 /// Waits for the final response to a push, and returns `true` if all servers have the data.

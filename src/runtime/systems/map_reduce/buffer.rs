@@ -78,7 +78,7 @@ impl<'a, V: Serialize + DeserializeOwned> Emitter<'a, V> {
     pub fn emit(&mut self, key: impl AsRef<[u8]>, value: V) {
         let key = key.as_ref();
         if mem::needs_drop::<V>() {
-            let serialized = postcard::serialize_with_flavor(&value, postcard::ser_flavors::Size::default());
+            let serialized = postcard::serialized_size(&value);
             self.bytes += OVERHEAD_BYTES + 2 * serialized.unwrap_or(0);
         }
         let (hash, prefix) = (hash(key), prefix(key));

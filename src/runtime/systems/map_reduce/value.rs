@@ -1,5 +1,6 @@
 //! The encoding of intermediate values: postcard, or JSON for a value that does not survive that format.
 
+use crate::encoding::cause;
 use crate::runtime::codec::type_trace::trace;
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt::Display;
@@ -13,10 +14,10 @@ pub(super) fn encode<V: Serialize + DeserializeOwned>(
     scratch: &mut Vec<u8>,
 ) -> io::Result<bool> {
     let start = buffer.len();
-    let compact = postcard::to_io(value, &mut *buffer).is_ok().then(|| &buffer[start..]);
+    let compact = postcard::to_extend(value, buffer).is_ok().then(|| &buffer[start..]);
     let mut is_same = |read: &V, compact: &[u8]| {
         scratch.clear();
-        postcard::to_io(read, &mut *scratch).is_ok() && compare(Some(scratch), compact).is_ok()
+        postcard::to_extend(read, scratch).is_ok() && compare(Some(scratch), compact).is_ok()
     };
     if let Some(compact) = compact
         && matches!(postcard::take_from_bytes(compact), Ok((read, [])) if is_same(&read, compact))
@@ -37,7 +38,7 @@ pub(super) fn encode<V: Serialize + DeserializeOwned>(
 pub(super) fn decode<V: DeserializeOwned>(bytes: &[u8], is_json: bool) -> io::Result<V> {
     match is_json {
         true => serde_json::from_slice(bytes).map_err(unreadable::<V>),
-        false => postcard::from_bytes(bytes).map_err(unreadable::<V>),
+        false => postcard::from_bytes(bytes).map_err(|error| unreadable::<V>(cause(&error))),
     }
 }
 
@@ -46,7 +47,7 @@ pub(super) fn decode<V: DeserializeOwned>(bytes: &[u8], is_json: bool) -> io::Re
 pub(super) fn check_type<V: Serialize + DeserializeOwned>() -> io::Result<()> {
     let mut result = Ok(());
     trace(|sample: V| {
-        if result.is_ok() && postcard::to_stdvec(&sample).is_ok() {
+        if result.is_ok() && postcard::to_vec(&sample).is_ok() {
             result = encode(&sample, &mut Vec::new(), &mut Vec::new()).map(drop);
         }
     });

@@ -267,7 +267,7 @@ mod tests {
             Debit { debit: u8 },
         }
         let amounts = [Amount::Credit { credit: 1 }, Amount::Debit { debit: 1 }];
-        assert_eq!(postcard::to_stdvec(&amounts[0]), postcard::to_stdvec(&amounts[1]));
+        assert_eq!(postcard::to_vec(&amounts[0]), postcard::to_vec(&amounts[1]));
         assert_ne!(codec::canonical(&amounts[0]).unwrap(), codec::canonical(&amounts[1]).unwrap());
         let digest = |last| {
             let set = |key| HashableHashSet::<u8>::from_iter(key..last);

@@ -11,6 +11,7 @@
 
 use super::in_flight::Key;
 use crate::copies;
+use crate::encoding::PostcardError;
 use crate::runtime::codec;
 use crate::runtime::env::Tunable;
 use crate::runtime::transport::size_on_wire;
@@ -154,23 +155,31 @@ struct Marked {
 
 impl Flavor for Marked {
     type Output = Self;
+    type PushError = !;
+    type FinalizeError = !;
 
     #[inline]
-    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
+    fn try_push(&mut self, byte: u8) -> Result<(), !> {
+        if copies::is_varying() {
+            let end = self.bytes.len();
+            match &mut self.varying {
+                None => self.varying = Some(end..end + 1),
+                // A number arrives byte by byte, and all but its last byte have the highest bit set.
+                Some(field) if self.bytes[field.end - 1] >= 0x80 => field.end += 1,
+                Some(_) => {}
+            }
+        }
         self.bytes.push(byte);
         Ok(())
     }
 
     #[inline]
-    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
-        if copies::is_varying() && self.varying.is_none() {
-            self.varying = Some(self.bytes.len()..self.bytes.len() + bytes.len());
-        }
+    fn try_extend(&mut self, bytes: &[u8]) -> Result<(), !> {
         self.bytes.extend_from_slice(bytes);
         Ok(())
     }
 
-    fn finalize(self) -> postcard::Result<Self> {
+    fn finalize(self) -> Result<Self, !> {
         Ok(self)
     }
 }
@@ -218,7 +227,7 @@ pub(super) fn key(frame: &[u8], start: usize, skipped: Range<usize>) -> Key {
 /// # Errors
 ///
 /// Returns an error if the payload is malformed, is nested too deeply for the stack, or has trailing bytes.
-pub fn decode<W: DeserializeOwned>(frame: &[u8]) -> Result<(u64, W), postcard::Error> {
+pub fn decode<W: DeserializeOwned>(frame: &[u8]) -> Result<(u64, W), PostcardError> {
     codec::decode_bounded(frame)
 }
 

@@ -189,7 +189,7 @@ impl Answer {
 
 /// Encodes a message of the handshake.
 pub(super) fn encode(message: &impl Serialize) -> Vec<u8> {
-    postcard::to_stdvec(message).expect("a handshake is plain data")
+    postcard::to_vec(message).expect("a handshake is plain data")
 }
 
 /// Decodes a message of the handshake, which must have no further bytes.

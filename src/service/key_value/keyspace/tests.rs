@@ -313,7 +313,7 @@ proptest! {
 mod written {
     use super::super::super::Part;
     use super::*;
-    use postcard::{from_bytes, to_stdvec};
+    use postcard::{from_bytes, to_vec};
 
     /// The bytes were written by commit 2b2d7bf.
     #[test]
@@ -340,14 +340,14 @@ mod written {
             Command::Put { key: key.clone(), value: "2".into(), condition: Condition::Absent },
             Command::Delete { key, condition: Condition::Present },
         ] {
-            let bytes = to_stdvec(&command).expect("it can be written");
-            assert_eq!(to_stdvec(&Action::from(command.clone())), Ok(bytes.clone()));
+            let bytes = to_vec(&command).expect("it can be written");
+            assert_eq!(to_vec(&Action::from(command.clone())), Ok(bytes.clone()));
             assert_eq!(from_bytes(&bytes), Ok(Action::from(command.clone())));
-            let output = to_stdvec(&store.apply(&command)).expect("it can be written");
-            assert!(from_bytes::<Reply>(&output).is_ok_and(|reply| to_stdvec(&reply) == Ok(output)));
+            let output = to_vec(&store.apply(&command)).expect("it can be written");
+            assert!(from_bytes::<Reply>(&output).is_ok_and(|reply| to_vec(&reply) == Ok(output)));
             let part = store.snapshot().remove(0);
-            let bytes = to_stdvec(&part).expect("it can be written");
-            assert_eq!(to_stdvec(&Portion::Keys(part.clone())), Ok(bytes.clone()));
+            let bytes = to_vec(&part).expect("it can be written");
+            assert_eq!(to_vec(&Portion::Keys(part.clone())), Ok(bytes.clone()));
             assert_eq!(from_bytes(&bytes), Ok(Portion::Keys(part)));
         }
     }
@@ -360,7 +360,7 @@ mod written {
         let parts = store.snapshot();
         assert!(parts.len() > 2);
         for part in parts {
-            let bytes = to_stdvec(&part).expect("it can be written");
+            let bytes = to_vec(&part).expect("it can be written");
             assert_eq!(from_bytes::<Part>(&bytes).is_ok(), matches!(part, Portion::Keys(_)));
             assert_eq!(from_bytes(&bytes), Ok(part.clone()));
             let text = serde_json::to_string(&part).expect("it can be written");

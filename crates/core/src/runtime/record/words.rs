@@ -33,7 +33,7 @@ pub fn read<T: DeserializeOwned>(value: &RawValue, packed: bool) -> Result<T, St
     }
     let Packed(digits) = serde_json::from_str(value.get()).map_err(|error| error.to_string())?;
     let bytes = hex::decode(&digits).map_err(|_| "expected an even number of hexadecimal digits".to_string())?;
-    postcard::from_bytes(&bytes).map_err(|error| error.to_string())
+    postcard::from_bytes(&bytes).map_err(|error| crate::encoding::cause(&error).to_string())
 }
 
 /// Returns the outputs of a step, as they are written. The first message has the number `sent`; `changed` is written in
@@ -118,7 +118,7 @@ fn packed_out<A: Runnable>(out: &Out<&A::Wire, &A::Indication, &A::Storage>) -> 
 }
 
 fn pack<T: Serialize>(value: &T) -> Packed {
-    let bytes = postcard::to_stdvec(value).expect("values that are sent or saved must be serializable");
+    let bytes = postcard::to_vec(value).expect("values that are sent or saved must be serializable");
     Packed(hex::encode(bytes))
 }
 

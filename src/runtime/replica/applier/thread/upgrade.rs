@@ -39,7 +39,7 @@ impl<A: Application> Thread<A> {
         let base = self.machine.journal().map(|journal| journal.base);
         let conversion = upgrades.converts_parts_of(version).then_some((upgrades.version(), base));
         let format = (&self.shared.formats[&upgrades.version()].part, version, conversion);
-        crc32fast::hash(&postcard::to_stdvec(&format).expect("it is plain data"))
+        crc32fast::hash(&postcard::to_vec(&format).expect("it is plain data"))
     }
 
     fn state_version(&self) -> u32 {

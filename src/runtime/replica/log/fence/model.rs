@@ -334,9 +334,9 @@ impl Model for Reuse {
             // Replica 0 names the other side.
             actions.extend((0..8).map(|others| Action::Isolate(others << 1)));
             actions.extend(state.leaders().filter(|_| state.late.is_empty()).map(Action::Delay));
-            for replica in 0..state.replicas.len() {
+            for (replica, local) in state.replicas.iter().enumerate() {
                 actions.push(Action::Restart(replica));
-                actions.extend((!state.replicas[replica].server.is_leader()).then_some(Action::Campaign(replica)));
+                actions.extend((!local.server.is_leader()).then_some(Action::Campaign(replica)));
             }
         }
     }

@@ -5,7 +5,7 @@ use super::super::head::Boot;
 use super::super::medium::{Ground, LOG_FILE, Medium, PIECES_FILE};
 use crate::random::Random;
 use crate::runtime::env::simulated::content::{Change, Content};
-use redb::StorageBackend;
+use redb::{BackendError, StorageBackend};
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
 
@@ -192,23 +192,23 @@ impl Ground for Simulated {
 }
 
 impl StorageBackend for Simulated {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> Result<u64, BackendError> {
         Ok(self.state().files[self.1].content.image.len() as u64)
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
-        self.state().files[self.1].content.read(offset as usize, out)
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
+        Ok(self.state().files[self.1].content.read(offset as usize, out)?)
     }
 
-    fn set_len(&self, len: u64) -> io::Result<()> {
-        self.state().change(self.1, Change::Length(len as usize))
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
+        Ok(self.state().change(self.1, Change::Length(len as usize))?)
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
-        self.state().change(self.1, Change::Write(offset as usize, data.to_vec()))
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
+        Ok(self.state().change(self.1, Change::Write(offset as usize, data.to_vec()))?)
     }
 
-    fn sync_data(&self) -> io::Result<()> {
+    fn sync_data(&self) -> Result<(), BackendError> {
         let mut state = self.state();
         state.count()?;
         state.syncs += 1;
@@ -218,7 +218,7 @@ impl StorageBackend for Simulated {
         if fails {
             file.fail_sync(&mut random);
             // This kind of error is normally transient, but a failed sync must never be treated as transient.
-            return Err(io::ErrorKind::StorageFull.into());
+            return Err(io::Error::from(io::ErrorKind::StorageFull).into());
         }
         file.sync();
         Ok(())

@@ -82,7 +82,8 @@ impl Strategy {
             (Class::Corruption, -2..=6),
             (Class::Partition, 0..=8),
         ] {
-            classes[class as usize] = Some(within(random, range)).filter(|_| random.below(4) > 0);
+            let drawn = within(random, range);
+            classes[class as usize] = (random.below(4) > 0).then_some(drawn);
         }
         use Speeds::{Equal, Priorities, SlowLinks, SlowPartition};
         Strategy {
