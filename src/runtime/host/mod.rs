@@ -16,7 +16,8 @@
 //! That wait guarantees nothing.
 //!
 //! Until its admission a node has promised nothing, so the first start can be interrupted at any point, and repeated
-//! with another cluster name, algorithm or list of founders. Its ID can change until it has met a peer.
+//! with another cluster name, algorithm or list of founders. Its ID can change until it has met a peer; after
+//! that, its directory must be emptied first.
 //!
 //! Founders with [`replace_if_wiped`](super::replica::Options::replace_if_wiped) also agree on their storage IDs before
 //! any of them is admitted. Until then, a founder that has lost its storage starts over under the same ID.

@@ -229,6 +229,10 @@ fn on_exit<S: Service>(cluster: &Arc<Cluster<S>>, id: usize, exit: Exit, mistake
             run.world.faults(machine, Faults::cut_power);
         }
         _ if mistake.as_ref().is_some_and(Mistake::may_be_refused) => {}
+        Exit::Failed(error) if error.contains("if its ID was a mistake, empty") => {
+            run.note(format!("empty the volume of {name}, as its error advises"));
+            cluster.member(id, |member| member.replace_volume(Image::new()));
+        }
         Exit::Removed if is_damaged && cluster.service.is_orchestrated() => {
             // The copy is of a replica that has been replaced since. Its error asks for an empty directory.
             if cluster.member(id, |member| member.is_old_copy) {

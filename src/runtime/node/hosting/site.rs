@@ -172,7 +172,9 @@ impl Site {
             (Some(members), Some(Stage::Suspected | Stage::Admitted)) => (opened.map_err(failed)?, members),
             // Peers would never accept that node again with other storage.
             (Some(members), _) if is_other_node && members.has_met_peers() && !self.discards_unused => {
-                (opened.map_err(failed)?, members)
+                let error = opened.expect_err("it belongs to another node");
+                let advice = format!("That node was never admitted, so if its ID was a mistake, empty {path}");
+                return Err(failed(io::Error::other(format!("{error}. {advice}"))));
             }
             (Some(members), Some(Stage::Waiting))
                 if other_owner.is_none() && self.is_for(&members) && fits(&members) =>
@@ -358,6 +360,28 @@ mod tests {
     use crate::runtime::env::simulated::{Process, World, disk::volume};
     use crate::runtime::host::FILE;
     use crate::runtime::store::disk::Whole;
+
+    #[test]
+    fn a_first_start_with_a_wrong_id_can_be_corrected() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("data");
+        let start = |id, meets_peer| {
+            let site = Site::new(path.clone(), FILE, Config::new(id, ["a:1", "b:1", "c:1"]), "test".into());
+            let (_store, members) = site.open::<u8, Whole>(|_| true)?;
+            if meets_peer {
+                members.record().stores.insert(0, StoreNumber::MIN);
+            }
+            site.complete(&members)
+        };
+        start(2, false).unwrap();
+        start(1, true).unwrap();
+        let refusal = start(2, false).unwrap_err().to_string();
+        assert!(refusal.ends_with(&format!("if its ID was a mistake, empty {}", path.display())), "{refusal}");
+        // The refusal has changed nothing, in case the second ID is the mistake.
+        start(1, false).unwrap();
+        std::fs::remove_dir_all(&path).unwrap();
+        start(2, false).unwrap();
+    }
 
     #[tokio::test(start_paused = true)]
     async fn a_start_after_a_killed_one_leaves_a_durable_directory() {
