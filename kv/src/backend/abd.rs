@@ -6,7 +6,6 @@ use super::{Answer, Backend, CROWDED, Changed, DELETED, Engine, Failure, REFUSED
 use crate::members::{Change, Members};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
-use synod::event::Module;
 use synod::quorum::Majority;
 use synod::runtime::transport::Counters;
 use synod::runtime::{Handle, node};
@@ -44,8 +43,6 @@ impl Backend for Registers {
     const ENGINE: Engine = Engine::Abd;
     const NODES_MAX: usize = 0;
     type Actor = Replica;
-    type Request = <Replica as Module>::Request;
-    type Indication = <Replica as Module>::Indication;
 
     fn actor(founders: usize, _: u64) -> Replica {
         replica(Majority::new(founders))

@@ -89,8 +89,6 @@ impl<A: Consensus> Backend for Log<A> {
     const ENGINE: Engine = A::ENGINE;
     const NODES_MAX: usize = if A::CHANGES_MEMBERS { ProcessSet::LIMIT } else { 0 };
     type Actor = A;
-    type Request = Request<Action>;
-    type Indication = Indication<Reply>;
 
     fn actor(founders: usize, history: u64) -> A {
         A::actor(founders, history)

@@ -18,13 +18,12 @@ pub use membership::is_gone;
 pub use versions::first_version;
 
 use super::members::{Change, Members};
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::fmt::{self, Display, Formatter};
 use std::sync::Arc;
 use std::time::Duration;
 use synod::consensus::raft::Configuration;
-use synod::event::Data;
+use synod::event::Module;
 use synod::patch::Patch;
 use synod::quorum::ProcessSet;
 use synod::runtime::node::RoundRules;
@@ -95,10 +94,7 @@ pub trait Backend: Send + Sync + 'static {
     const NODES_MAX: usize;
 
     /// The actor that the node runs.
-    type Actor: Runnable<Storage: Patch, Request = Self::Request, Indication = Self::Indication>;
-
-    type Request: Data + Serialize + DeserializeOwned;
-    type Indication: Data + Serialize + DeserializeOwned;
+    type Actor: Runnable<Storage: Patch>;
 
     /// Returns the actor for a cluster with `founders` initial members. It retains `history` bytes of changes.
     fn actor(founders: usize, history: u64) -> Self::Actor;
@@ -161,7 +157,7 @@ pub trait Backend: Send + Sync + 'static {
 }
 
 /// The node of a backend.
-pub type NodeOf<K> = Handle<<K as Backend>::Request, <K as Backend>::Indication>;
+pub type NodeOf<K> = Handle<<<K as Backend>::Actor as Module>::Request, <<K as Backend>::Actor as Module>::Indication>;
 
 /// The result of a membership change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
