@@ -9,18 +9,25 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// Returns the paths of the library and of its dependency directory.
-fn library() -> (PathBuf, PathBuf) {
+/// Returns the entries of a directory.
+fn entries(directory: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+    fs::read_dir(directory).into_iter().flatten().map(|entry| entry.expect("a file").path())
+}
+
+/// Returns the path of the library, and the directories of its dependencies.
+fn library() -> (PathBuf, Vec<PathBuf>) {
+    // Cargo puts each compiled unit into `build/PACKAGE/HASH/out`.
     let test = env::current_exe().expect("this program");
-    let directory = test.parent().expect("it stands beside its dependencies");
-    let files = fs::read_dir(directory).expect("a directory").map(|entry| entry.expect("a file").path());
+    let build = test.ancestors().nth(4).expect("it is in cargo's build directory");
+    let directories = Vec::from_iter(entries(build).flat_map(|package| entries(&package)).map(|unit| unit.join("out")));
+    let files = directories.iter().flat_map(|directory| entries(directory));
     let is_library = |file: &PathBuf| {
         let name = file.file_name().and_then(OsStr::to_str).unwrap_or_default();
         name.starts_with("libsynod-") && name.ends_with(".rlib")
     };
     // Earlier builds may have left stale copies.
     let built = |file: &PathBuf| fs::metadata(file).and_then(|file| file.modified()).expect("a time");
-    (files.filter(is_library).max_by_key(built).expect("the library is built"), directory.into())
+    (files.filter(is_library).max_by_key(built).expect("the library is built"), directories)
 }
 
 /// Returns the compiler's error output for `program`.
@@ -31,8 +38,7 @@ fn said_to(program: &str) -> String {
     let compiled = Command::new(env::var_os("RUSTC").unwrap_or("rustc".into()))
         .args(["--edition=2024", "--crate-type=lib", "--emit=metadata", "--out-dir"])
         .arg(out.path())
-        .arg("-L")
-        .arg(format!("dependency={}", dependencies.display()))
+        .args(dependencies.iter().map(|directory| format!("-Ldependency={}", directory.display())))
         .arg("--extern")
         .arg(format!("synod={}", library.display()))
         .arg(source)

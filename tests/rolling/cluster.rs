@@ -29,8 +29,8 @@ impl Build {
             Build::Old => {
                 env::var_os("SYNOD_OLD_NODE").expect("SYNOD_OLD_NODE must be the path of an old build").into()
             }
-            // Cargo puts tests into `deps`, which is beside `examples`.
-            Build::New => env::current_exe().unwrap().parent().unwrap().with_file_name("examples").join("rolling_node"),
+            // Cargo puts a test into `build/PACKAGE/HASH/out`, and `examples` is beside `build`.
+            Build::New => env::current_exe().unwrap().ancestors().nth(5).unwrap().join("examples/rolling_node"),
         }
     }
 }
