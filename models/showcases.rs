@@ -3,11 +3,10 @@
 
 use synod_testkit::Algorithm;
 
-const SHOWCASES: [(&str, &str); 18] = [
+const SHOWCASES: [(&str, &str); 17] = [
     ("abd", "message_loss"),
     ("abd_fast_reads", "crash_liveness"),
     ("bracha", "byzantine_receiver"),
-    ("consensus_broadcast", "crash_liveness"),
     ("durable_causal", "three_processes"),
     ("eventually_perfect", "two_peers"),
     ("group", "ping_answered_once"),
