@@ -15,7 +15,7 @@ use std::process::Stdio;
 fn follow(mut on_file: impl FnMut(&str, &str), mut on_console: impl FnMut(&str)) -> BTreeMap<String, String> {
     let page = read(&checkout().join("docs/check/tutorial.md")).replace("\r\n", "\n");
     let mut files = BTreeMap::new();
-    for pair in page.split("```").collect::<Vec<_>>().chunks_exact(2) {
+    for pair in page.split("```").collect::<Vec<_>>().as_chunks::<2>().0 {
         let (language, block) = pair[1].split_once('\n').expect("a block has lines");
         if language == "console" {
             on_console(block);
