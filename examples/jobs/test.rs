@@ -154,7 +154,7 @@ fn each_job_is_done_once_although_every_machine_is_replaced() {
             service.wait_until_ready(machine, release, process);
         }
         let (status, reason) = service.request(1, "POST /jobs", "signed", &signed).unwrap();
-        assert!(status == 503 && reason.contains("confirm a version that is held"), "{status} {reason}");
+        assert!(status == 503 && reason.contains("once you call confirm_version"), "{status} {reason}");
         until("the version is confirmed", || {
             service.request(2, "POST /versions/1", "", &Value::Null).ok().filter(|(status, _)| *status == 200)
         });
