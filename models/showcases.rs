@@ -3,10 +3,11 @@
 
 use synod_testkit::Algorithm;
 
-const SHOWCASES: [(&str, &str); 17] = [
+const SHOWCASES: [(&str, &str); 18] = [
     ("abd", "message_loss"),
     ("abd_fast_reads", "crash_liveness"),
     ("bracha", "byzantine_receiver"),
+    ("consensus_broadcast", "two_senders_fifo"),
     ("durable_causal", "three_processes"),
     ("eventually_perfect", "two_peers"),
     ("group", "ping_answered_once"),

@@ -36,6 +36,8 @@ pub fn algorithm() -> Algorithm {
 systems! {
     /// three processes over `arbiter`; the two that are not the arbiter broadcast, and one of them may crash
     two_senders: verified(866, senders(guarantees(group(3)), [1, 2]).crash_stop(Faults::at_most(1).among([1])));
+    /// as `two_senders`, on FIFO links and without a crash
+    two_senders_fifo: verified(9_153, senders(guarantees(group(3)), [1, 2]).network(Network::fifo()));
     /// one of two processes broadcasts three times: a round may decide several messages
     batches: verified(175, three_messages(guarantees(group(2))));
     /// as `batches`, on FIFO links, where the underlying broadcast preserves order too

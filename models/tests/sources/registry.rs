@@ -76,7 +76,7 @@ fn stateright_s_explorer_opens_a_small_system_of_at_least_three_processes() {
     let mut smaller = Vec::new();
     for algorithm in algorithms() {
         let case = showcase::of(&algorithm).unwrap();
-        let options = Options { max_states: Some(80_000), ..Options::default() };
+        let options = Options { max_states: Some(70_000), ..Options::default() };
         let is_small = case.system.check_every_state(&options).unwrap().limit.is_none();
         assert!(is_small && case.expects == Expectation::Verified, "{}/{}", algorithm.name, case.name);
         smaller.extend((case.system.process_count() < 3).then_some(algorithm.name));
