@@ -80,7 +80,8 @@ proptest! {
 
     #[test]
     fn the_whole_data_model_survives_bit_for_bit(value in any_value(), block in 1..20_usize) {
-        let (bytes, bits) = (cbor(&value), |value: &Any| postcard::to_vec(value).unwrap());
+        let bytes = cbor(&value);
+        let bits = |value: &Any| postcard::to_vec(value).unwrap();
         let blocks = Input::of_blocks(bytes.chunks(block).map(Vec::from).collect());
         prop_assert_eq!(bits(&decode(&bytes).unwrap()), bits(&value));
         prop_assert_eq!(bits(&de::read(blocks, StackLimit::for_reading()).unwrap().0), bits(&value));
