@@ -14,9 +14,8 @@
 
 use super::{Linking, Messages, Payload, Traffic};
 use stateright::actor::Id;
-use std::collections::BTreeMap;
 use synod::event::processes;
-use synod::system::System;
+use synod::system::{SmallMap, System};
 use synod_problems::broadcast::spec::Numbers;
 use synod_testkit::conformance::Conformance;
 use synod_testkit::conformance::value::*;
@@ -54,7 +53,7 @@ fn state(traffic: &Traffic) -> State {
 }
 
 /// Returns the messages whose receivers satisfy `to_whom`.
-fn messages(all: &Messages, to_whom: impl Fn(Id) -> bool) -> BTreeMap<(Id, Said), u8> {
+fn messages(all: &Messages, to_whom: impl Fn(Id) -> bool) -> SmallMap<(Id, Said), u8> {
     let chosen = all.iter().filter(|((_, to, _), _)| to_whom(*to));
     chosen.map(|((from, to, payload), copies)| ((*from, (*payload, *to)), *copies)).collect()
 }

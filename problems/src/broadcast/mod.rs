@@ -33,12 +33,11 @@
 //! ```
 
 use stateright::actor::Id;
-use std::collections::BTreeMap;
 use synod::broadcast::{Broadcast, Deliver, Message};
 use synod::event::{Module, processes};
 use synod::quorum::ProcessSet;
 use synod::rename::Rename;
-use synod::system::{Observation, ObservationOf, Script, System, history};
+use synod::system::{Observation, ObservationOf, Script, SmallMap, System, history};
 
 mod nodes;
 mod oracle;
@@ -55,7 +54,7 @@ pub use order::{DeliveryOrder, Order, Sequence};
 pub type Payload = u8;
 
 /// A multiset of messages, keyed by sender and payload. A payload that is broadcast twice must be delivered twice.
-pub type Messages = BTreeMap<(Id, Payload), u8>;
+pub type Messages = SmallMap<(Id, Payload), u8>;
 
 /// An actor that implements a broadcast of [`Payload`]s.
 pub trait BroadcastActor: Module<Request = Broadcast<Payload>, Indication = Deliver<Payload>> {}
@@ -102,7 +101,7 @@ impl Deliveries {
                     let own = self.broadcast.keys().filter(|(sender, _)| sender == process);
                     order.broadcast(own.chain(self.delivered[usize::from(*process)].keys()), message);
                 }
-                *self.broadcast.entry(message).or_default() += 1;
+                add(&mut self.broadcast, message);
             }
             Observation::Indication { process, indication: Deliver { sender, payload } } => {
                 let message = (*sender, *payload);
@@ -110,7 +109,7 @@ impl Deliveries {
                 if let Some(order) = &mut self.order {
                     order.deliver(delivered, message);
                 }
-                *delivered.entry(message).or_default() += 1;
+                add(delivered, message);
                 if let Some(sequence) = &mut self.sequence {
                     sequence.deliver(*process, message);
                 }
@@ -155,11 +154,11 @@ impl Deliveries {
     fn is_without_duplicates(&self) -> bool {
         let broadcast = |message| self.broadcast.get(message).copied().unwrap_or(0);
         // One delivery of a message that was never broadcast violates "no creation" instead.
-        self.delivered.iter().flatten().all(|(message, copies)| *copies <= broadcast(message).max(1))
+        self.delivered.iter().flat_map(Messages::iter).all(|(message, copies)| *copies <= broadcast(message).max(1))
     }
 
     fn is_without_creation(&self) -> bool {
-        self.delivered.iter().flatten().all(|(message, _)| self.broadcast.contains_key(message))
+        self.delivered.iter().flat_map(Messages::iter).all(|(message, _)| self.broadcast.contains_key(message))
     }
 
     pub(crate) fn is_agreed(&self) -> bool {
@@ -184,7 +183,7 @@ impl Deliveries {
 
     /// Whether a process has delivered a message that was not the first of its sender.
     fn has_followers(&self) -> bool {
-        let mut delivered = self.delivered.iter().flat_map(BTreeMap::keys);
+        let mut delivered = self.delivered.iter().flat_map(Messages::keys);
         delivered.any(|message| self.before(*message).next().is_some())
     }
 
@@ -197,6 +196,11 @@ impl Deliveries {
     fn has_an_order_at(&self, processes: usize) -> bool {
         self.broadcast.len() >= 2 && self.delivered.iter().filter(|messages| !messages.is_empty()).count() >= processes
     }
+}
+
+fn add(messages: &mut Messages, message: (Id, Payload)) {
+    let copies = messages.get(&message).copied().unwrap_or(0);
+    messages.insert(message, copies + 1);
 }
 
 /// Whether the multiset `all` contains the multiset `some`.

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use synod::broadcast::{Broadcast, Deliver};
 use synod::event::{Data, processes};
-use synod::system::{Network, Observation, ObservationOf, Script, System};
+use synod::system::{Network, Observation, ObservationOf, Script, SmallMap, System};
 use synod_testkit::conformance::Conformance;
 use synod_testkit::conformance::value::*;
 use tla_eval::{State, Value};
@@ -104,7 +104,7 @@ impl Ordered {
             (DeliveryOrder::Total, Observation::Indication { indication: Deliver { sender, payload }, .. }) => {
                 let message = (*sender, *payload);
                 if !delivered.iter().any(|messages| messages.contains_key(&message)) {
-                    self.before.extend(delivered.iter().flat_map(BTreeMap::keys).map(|earlier| (*earlier, message)));
+                    self.before.extend(delivered.iter().flat_map(SmallMap::keys).map(|earlier| (*earlier, message)));
                 }
             }
             _ => {}
@@ -119,7 +119,7 @@ pub struct Numbers<'a, M>(BTreeMap<&'a (Id, M), Range<usize>>);
 
 impl<'a, M: Ord> Numbers<'a, M> {
     /// Numbers the messages in `sent`, which maps each to the number of times that it was sent.
-    pub fn new(sent: &'a BTreeMap<(Id, M), u8>) -> Self {
+    pub fn new(sent: &'a SmallMap<(Id, M), u8>) -> Self {
         let mut next = BTreeMap::<Id, usize>::new();
         let numbered = sent.iter().map(|(message, copies)| {
             let next = next.entry(message.0).or_insert(1);
@@ -139,7 +139,7 @@ impl<'a, M: Ord> Numbers<'a, M> {
     }
 
     /// Returns the identifiers of the messages in `delivered`, which maps each to its number of deliveries.
-    pub fn names(&self, delivered: &BTreeMap<(Id, M), u8>) -> Value {
+    pub fn names(&self, delivered: &SmallMap<(Id, M), u8>) -> Value {
         set(delivered.iter().flat_map(|(message, copies)| {
             let copies = 0..usize::from(*copies);
             copies.map(move |copy| self.name(message, copy))
