@@ -37,6 +37,8 @@ const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
 systems! {
     /// the leader and a follower broadcast in one epoch, with loss and duplication
     two_senders: resizable(2_866, [PROCESSES], |[n]| first_epoch(safe(n, &[&[1], &[2]])));
+    /// as `two_senders`, and one process restarts
+    two_senders_with_restart: verified(34_308, first_epoch(safe(3, &[&[1], &[2]])).crash_recovery(1));
     /// two processes that cannot reach each other compete for the third, and each broadcasts
     two_leaders: verified(1_560, rivals(safe(3, &[&[1], &[2]])));
     /// the first leader makes two proposals that reach no follower, and leads again after a second leader
