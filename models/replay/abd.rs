@@ -4,14 +4,14 @@ use crate::Either;
 use crate::lossy::without_timers;
 use crate::{Actor, Held, Json, Unheld};
 use synod::consistency::Operation;
+use synod::event::Module;
 use synod::quorum::Majority;
 use synod::register::Request;
 use synod::register::abd::{Abd, Stubborn};
 use synod::runtime::replay::Merged;
 use synod_models::conformance::Conformance;
-use synod_models::register::abd::spec::sharing;
-use synod_models::register::{Keeping, Value};
-use synod_testkit::replay::{Ordinal, crashes, follow};
+use synod_models::register::abd::spec::{Value, sharing};
+use synod_testkit::replay::{Ordinal, crashes, follow, within_requests};
 
 /// Returns the checker for a multi-writer atomic register with majority quorums, with or without retransmission.
 pub fn judge() -> Either<Stubborn<Json, Majority>, Abd<Json, Majority>> {
@@ -22,7 +22,11 @@ pub fn judge() -> Either<Stubborn<Json, Majority>, Abd<Json, Majority>> {
         |run| hold(sharing, register, &without_timers(run, |envelope| Some(envelope.message.clone()))),
     );
     let alone = Actor::new("abd", register).with_numbered_spec(register, number, |run| hold(sharing, register, run));
-    Either(stubborn, alone)
+    Either(stubborn.with_spec_limit(within_values), alone.with_spec_limit(within_values))
+}
+
+fn within_values<A: Module>(run: &Merged<A>) -> usize {
+    within_requests(run, Value::MAX.into())
 }
 
 fn register<V>(processes: usize) -> Abd<V, Majority> {
@@ -36,9 +40,9 @@ pub type Sharing<A> = fn(Vec<A>, &[&[Operation<Value>]], u8) -> Conformance;
 ///
 /// # Errors
 ///
-/// Fails if the ordinal exceeds 255.
+/// Fails if the ordinal exceeds the largest value.
 pub fn number(ordinal: Ordinal, request: &Request<Json>) -> Result<Request<Value>, Unheld> {
-    let number = ordinal.own()?.into();
+    let number = ordinal.own()?;
     Ok(match request {
         Request::Read { .. } => Request::Read { number },
         Request::Write { .. } => Request::Write { number, value: ordinal.all()? },
@@ -51,7 +55,11 @@ pub fn number(ordinal: Ordinal, request: &Request<Json>) -> Result<Request<Value
 /// # Errors
 ///
 /// Fails if an application did not wait for a response, or if these actors cannot produce the run.
-pub fn hold<A: Keeping>(sharing: Sharing<A>, make: impl Fn(usize) -> A, run: &Merged<A>) -> Result<Held, Unheld> {
+pub fn hold<A: Module<Request = Request<Value>>>(
+    sharing: Sharing<A>,
+    make: impl Fn(usize) -> A,
+    run: &Merged<A>,
+) -> Result<Held, Unheld> {
     let operation = |request: &Request<Value>| match request {
         Request::Read { .. } => Operation::Read,
         Request::Write { value, .. } => Operation::Write(*value),

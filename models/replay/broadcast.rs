@@ -12,7 +12,7 @@ use synod::runtime::Runnable;
 use synod::runtime::replay::Merged;
 use synod_models::broadcast::{self as models, Broadcasting, Payload};
 use synod_models::conformance::Conformance;
-use synod_testkit::replay::{Ordinal, follow};
+use synod_testkit::replay::{Ordinal, follow, within_requests};
 
 /// Returns a checker for each broadcast that needs no application snapshots.
 pub fn judges() -> Vec<Box<dyn Judge>> {
@@ -46,6 +46,7 @@ where
     Actor::new(algorithm, make)
         .with_any_durations()
         .with_numbered_spec(numbered, number, move |run| hold(run, numbered, spec))
+        .with_spec_limit(within_broadcasts)
 }
 
 /// Returns the checker for a broadcast that runs over perfect links. `actor` creates the broadcast layer alone, with
@@ -66,7 +67,15 @@ where
         true => Err(Unheld::unknown("the actor above the links has its own timers or random choices")),
         false => hold(&above_links(run), actor, spec),
     };
-    Actor::new(algorithm, make).with_any_durations().with_numbered_spec(numbered, number, spec)
+    Actor::new(algorithm, make)
+        .with_any_durations()
+        .with_numbered_spec(numbered, number, spec)
+        .with_spec_limit(within_broadcasts)
+}
+
+/// A specification of an order keeps all pairs of messages, and searches them for each message in each step.
+fn within_broadcasts<A: Module>(run: &Merged<A>) -> usize {
+    within_requests(run, 64)
 }
 
 fn number(ordinal: Ordinal, _: &Broadcast<Json>) -> Result<Broadcast<Payload>, Unheld> {

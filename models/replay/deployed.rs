@@ -38,10 +38,14 @@ impl Judge for Deployed {
         embed_specifications();
         let Some(protocol) = &self.protocol else { return self.by_table(records, steps) };
         let first = protocol.judge(records, steps);
-        if is_judged(&first) {
+        if is_judged(&first) && !has_ended_early(&first, steps) {
             return first;
         }
         let second = self.by_table(records, steps);
+        if is_judged(&first) {
+            let says_more = is_judged(&second) && !has_ended_early(&second, steps);
+            return if says_more { second } else { first };
+        }
         if is_judged(&second) { second } else { closer(first, second) }
     }
 }
@@ -92,6 +96,12 @@ fn is_same(nodes: &[Replayed]) -> bool {
 
 fn is_judged(judgement: &Result<Judgement, Error>) -> bool {
     judgement.as_ref().is_ok_and(|judgement| !matches!(judgement.spec, Verdict::NotJudged(_)))
+}
+
+/// Returns whether a specification has allowed the start of the run, and then reached a limit of its own.
+fn has_ended_early(judgement: &Result<Judgement, Error>, max_steps: usize) -> bool {
+    let Ok(Judgement { spec: Verdict::Judged { steps, taken, report, .. }, .. }) = judgement else { return false };
+    report.refusal.is_none() && *steps < max_steps.min(*taken)
 }
 
 /// Returns the result that explains more of the records; the first, if they explain as much.

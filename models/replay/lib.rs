@@ -22,6 +22,11 @@
 //! - `two_phase`. Not modeled: a coordinator that votes, repeated votes, and votes on a transaction that no commit
 //!   request names the voter for.
 //!
+//! Except for ABD's, these specifications have a state that grows with every request. They check the first 255
+//! requests; Raft's the first 100, and those of broadcasts the first 64. Raft's also ends when a timer has fired 255
+//! times. A longer run is then also checked against the problem's specification, whose verdict is reported if it
+//! rejects the run or covers all of it.
+//!
 //! `raft_key_value`, `paxos_key_value` and `key_value` are replayed as `synod serve` runs them, and are checked against
 //! the actor only.
 //!

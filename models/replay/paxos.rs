@@ -11,12 +11,15 @@ use synod_models::conformance::Conformance;
 use synod_models::conformance::value::*;
 use synod_models::consensus::Word;
 use synod_models::consensus::paxos::spec::{in_the_words_of, value};
-use synod_testkit::replay::{follow, system_of};
+use synod_testkit::replay::{follow, system_of, within_requests};
 
 /// Returns the checker for Paxos with majority quorums and values of any type.
 pub fn judge() -> Actor<Paxos<Json, Majority>> {
     let make = |processes| Paxos::new(Majority::new(processes));
-    Actor::new("paxos", make).with_spec(move |run| hold(in_the_words_of, make, run))
+    Actor::new("paxos", make)
+        .with_spec(move |run| hold(in_the_words_of, make, run))
+        // Every request may start a ballot, whose messages the specification keeps.
+        .with_spec_limit(|run| within_requests(run, 255))
 }
 
 impl Word for Json {

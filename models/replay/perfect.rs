@@ -25,7 +25,7 @@ pub type Sending<A> = fn(Vec<A>, u64, u8, &[Vec<Send<Payload>>]) -> Conformance;
 ///
 /// # Errors
 ///
-/// Fails if the sequence number exceeds 255.
+/// Fails if the sequence number exceeds the largest payload.
 pub fn number(ordinal: Ordinal, Send { to, .. }: &Send<Json>) -> Result<Send<Payload>, Unheld> {
     Ok(Send { to: *to, message: ordinal.own()? })
 }

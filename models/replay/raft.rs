@@ -1,13 +1,14 @@
 //! Checks recordings of Raft against `tla/consensus/Raft.tla`.
 
 use crate::{Actor, Either, Held, Json, Unheld};
+use std::collections::BTreeMap;
 use synod::consensus::raft::{Configuration, Payload, Raft, Request, StateMachine};
 use synod::event::processes;
 use synod::runtime::replay::Merged;
-use synod::system::Action;
+use synod::system::{Action, Local, Step};
 use synod_models::consensus::raft::spec::replicating;
 use synod_models::consensus::raft::{Journal, Known, Server};
-use synod_testkit::replay::{Ordinal, Rerun, crashes, follow};
+use synod_testkit::replay::{Ordinal, Rerun, crashes, follow, within_requests};
 
 /// Returns the checker for Raft with default settings, with or without `check_quorum`. The application's state machine
 /// is not available here, so indications are ignored.
@@ -16,9 +17,24 @@ pub fn judge() -> Either<Raft<Unknown>, Raft<Unknown>> {
     let reason = "recordings with check_quorum are not checked against the specification";
     let unknown = move |_: &Merged<_>| Err(Unheld::unknown(reason));
     Either(
-        judge(servers).with_numbered_spec(servers, number, hold),
+        judge(servers).with_numbered_spec(servers, number, hold).with_spec_limit(within_limits),
         judge(|count| servers(count).check_quorum()).with_spec(unknown),
     )
+}
+
+/// Returns the number of steps that the specification checks. Its time for a step is quadratic in the log's length, and
+/// a system counts the firings of each timer in a `u8`.
+fn within_limits(run: &Merged<Raft<Unknown>>) -> usize {
+    let steps = within_requests(run, 100);
+    let mut firings = BTreeMap::<_, usize>::new();
+    let overflows = |step: &Action<Raft<Unknown>>| {
+        let Step::Act { process, local, .. } = step else { return false };
+        let Local::Timeout(timer) = &**local else { return false };
+        let fired = firings.entry((*process, *timer)).or_default();
+        *fired += 1;
+        *fired > u8::MAX.into()
+    };
+    run.steps[..steps].iter().position(overflows).unwrap_or(steps)
 }
 
 /// A server of a cluster in which all processes vote.
@@ -52,7 +68,7 @@ impl StateMachine for Unknown {
 /// In the spec each command is proposed once.
 fn number(ordinal: Ordinal, request: &Request<Json>) -> Result<Request<u8>, Unheld> {
     let unknown = |what| Err(Unheld::unknown(format!("the specification does not model requests for {what}")));
-    let number = ordinal.own()?.into();
+    let number = ordinal.own()?;
     match request {
         Request::Propose { .. } => Ok(Request::Propose { number, command: ordinal.all()? }),
         Request::Reconfigure { configuration, .. } => {
@@ -99,7 +115,7 @@ mod tests {
     use std::sync::Arc;
     use synod::consensus::raft::Timer;
     use synod::runtime::replay::Place;
-    use synod::system::{Envelope, Local, LocalOf, Step};
+    use synod::system::{Envelope, LocalOf};
 
     /// Two servers, and their steps so far.
     struct Two(Rerun<Server>, Vec<Action<Server>>);

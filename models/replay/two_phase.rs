@@ -14,12 +14,16 @@ use synod_models::commit;
 use synod_models::commit::two_phase::spec::committing;
 use synod_models::commit::{Committing, Outcomes};
 use synod_models::conformance::Conformance;
-use synod_testkit::replay::{follow, system_of};
+use synod_testkit::replay::{follow, system_of, within_requests};
 
 /// Returns the checker for two-phase commit with any timeouts.
 pub fn judge() -> Actor<TwoPhase> {
     let make = |_| TwoPhase::new(Duration::from_secs(1), Duration::from_secs(1));
-    Actor::new("two_phase", make).with_any_durations().with_spec(move |run| hold(committing, make, run))
+    Actor::new("two_phase", make)
+        .with_any_durations()
+        .with_spec(move |run| hold(committing, make, run))
+        // Every state of the specification has all transactions and messages of the run.
+        .with_spec_limit(|run| within_requests(run, 255))
 }
 
 /// Maps a system to the specification, given its number of crashes and its transactions.

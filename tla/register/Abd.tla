@@ -253,7 +253,7 @@ Requests == UNION {{<<p, i>> : i \in 1 .. Len(Script[p])} : p \in Process}
 Value    == {Script[r[1]][r[2]] : r \in Requests} \ {Read}
 
 \* Each value is written once, so that it tells when it was written.
-ASSUME \A r, o \in Requests : Script[r[1]][r[2]] = Script[o[1]][o[2]] /\ Script[r[1]][r[2]] # Read => r = o
+ASSUME Cardinality(Value) = Cardinality({r \in Requests : Script[r[1]][r[2]] # Read})
 ASSUME None \notin Value
 
 \* A number is at most one above all earlier ones, so there are no more than requests.

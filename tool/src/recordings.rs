@@ -41,8 +41,8 @@ Examples:
 Given a node's recorded inputs, its actor must produce the recorded outputs. The first difference is
 reported, with exit code 1. If all nodes' recordings are given from their first start, they are also
 merged and checked against the TLA+ specification and the oracles that the algorithm has. The exit
-code is 3 if the start of a recording was removed, the run exceeds --max-steps, or a check that the
-algorithm requires was skipped.")]
+code is 3 if the start of a recording was removed, the specification checked only the start of the
+run, or a check that the algorithm requires was skipped.")]
 struct Replay {
     /// Algorithm that the nodes ran
     name: String,
@@ -50,9 +50,9 @@ struct Replay {
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
     /// Maximum steps to check against the spec, over all nodes
-    #[arg(value_name = "N", value_parser = amount::depth, allow_hyphen_values = true, default_value = "300")]
+    #[arg(value_name = "N", value_parser = amount::depth, allow_hyphen_values = true)]
     #[arg(long = "max-steps")]
-    steps: usize,
+    steps: Option<usize>,
     /// Print one line of JSON per node, one for the specification, and one per oracle
     #[arg(long)]
     json: bool,
@@ -73,6 +73,8 @@ struct Node {
 struct Spec {
     /// "allowed", "refused", "not judged" or "impossible".
     spec: &'static str,
+    /// The TLA+ module that has checked the run.
+    module: Option<&'static str>,
     steps: Option<usize>,
     taken: Option<usize>,
     crashes: Option<usize>,
@@ -95,7 +97,8 @@ fn run(
     out: &mut Output<'_>,
 ) -> Result<Exit, Refusal> {
     let checker = chosen(checkers, algorithms, &args.name)?;
-    let report = replay(checker, &args.files, args.steps).map_err(|error| Refusal(error.to_string()))?;
+    let steps = args.steps.unwrap_or(usize::MAX);
+    let report = replay(checker, &args.files, steps).map_err(|error| Refusal(error.to_string()))?;
     if args.json {
         report.outcome.nodes.iter().for_each(|replayed| out.json(&node(replayed)));
         out.json(&spec(&report.outcome.spec));
@@ -145,11 +148,16 @@ fn node(replayed: &Replayed) -> Node {
 
 fn spec(verdict: &Verdict) -> Spec {
     let (spec, why) = verdict.summary();
-    match *verdict {
-        Verdict::Judged { steps, taken, crashes, .. } => {
-            Spec { spec, steps: Some(steps), taken: Some(taken), crashes: Some(crashes), why }
-        }
-        _ => Spec { spec, steps: None, taken: None, crashes: None, why },
+    match verdict {
+        Verdict::Judged { steps, taken, crashes, report, .. } => Spec {
+            spec,
+            module: Some(report.spec),
+            steps: Some(*steps),
+            taken: Some(*taken),
+            crashes: Some(*crashes),
+            why,
+        },
+        _ => Spec { spec, module: None, steps: None, taken: None, crashes: None, why },
     }
 }
 

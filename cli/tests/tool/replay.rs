@@ -50,8 +50,10 @@ fn complete_recordings_are_checked_against_actor_and_spec() {
         assert!(line.starts_with(&format!("node {node}: 1 incarnation, ")) && line.ends_with("the replay matches"));
     }
     assert!(lines[3].starts_with("spec: ") && lines[3].ends_with(" merged from 3 nodes, with no crash: allowed"));
+    assert!(lines[3].contains(" steps against Paxos.tla, "), "{}", lines[3]);
     let json = replay(directory.path(), "--json").json();
     assert_eq!((json.len(), &json[3]["spec"]), (4, &"allowed".into()));
+    assert_eq!(json[3]["module"], "Paxos");
 }
 
 #[test]

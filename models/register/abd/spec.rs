@@ -1,7 +1,6 @@
 //! The refinement mapping to `tla/register/Abd.tla`.
 
-use super::{owned, shared};
-use crate::{Value, numbered};
+use stateright::actor::Id;
 use std::collections::BTreeSet;
 use synod::consistency::Operation::{self, Read, Write};
 use synod::quorum::{Majority, ProcessSet};
@@ -16,18 +15,33 @@ use tla_eval::{State, Value as Spec};
 /// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite {
-        instances: vec![write_and_read(owned(Majority::new(3))).taking(10_131).besides("a recovery")],
+        instances: vec![write_and_read(owned()).taking(10_131).besides("a recovery")],
         walks: 200,
         sampled: vec![
-            operating("MCAbdWritesAgain", owned(Majority::new(3)), &[&[Write(1), Write(2)], &[Read], &[]], 1),
-            operating("MCAbdManyWriters", shared(Majority::new(3)), &[&[Write(1)], &[Write(2), Read], &[]], 2),
-            operating("MCAbdRegular", super::regular(), &[&[Write(1)], &[Read], &[Read]], 2),
+            operating("MCAbdWritesAgain", owned(), &[&[Write(1), Write(2)], &[Read], &[]], 1),
+            operating("MCAbdManyWriters", shared(3), &[&[Write(1)], &[Write(2), Read], &[]], 2),
+            operating("MCAbdRegular", regular(), &[&[Write(1)], &[Read], &[Read]], 2),
         ],
         mutants: Vec::new(),
     }
 }
 
+/// Each value is written once, so a long recording needs more values than the other systems have.
+pub type Value = u16;
+
 type Register = Abd<Value, Majority>;
+
+fn owned() -> Vec<Register> {
+    vec![Abd::one_writer(Majority::new(3), Id::from(0)); 3]
+}
+
+fn regular() -> Vec<Register> {
+    vec![Abd::regular(Majority::new(3), Id::from(0)); 3]
+}
+
+fn shared(processes: usize) -> Vec<Register> {
+    vec![Abd::many_writers(Majority::new(processes)); processes]
+}
 
 /// The history of the applications, as the specification needs it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -76,6 +90,19 @@ impl Applications {
             Observation::Recovery { .. } | Observation::Corruption { .. } => {}
         }
     }
+
+    /// The actions only extend `ended` and copy it to `floor`. No guard reads either, or the absence of a message.
+    fn forget(&mut self) {
+        self.ended.clear();
+        self.clients.iter_mut().for_each(|client| client.floor.clear());
+    }
+}
+
+fn numbered(operations: &[Operation<Value>]) -> impl Iterator<Item = Request<Value>> {
+    operations.iter().zip(1..).map(|(operation, number)| match operation {
+        Read => Request::Read { number },
+        Write(value) => Request::Write { number, value: *value },
+    })
 }
 
 /// Process `p` runs `scripts[p]`, with up to `crashes` crashes of any processes.
@@ -97,6 +124,7 @@ pub fn sharing(actors: Vec<Register>, scripts: &[&[Operation<Value>]], crashes: 
         .constant("N", number(processes))
         .constant("ReadQuorums", majorities(processes))
         .constant("WriteQuorums", majorities(processes))
+        .forgetting(Applications::forget)
 }
 
 /// The constant `Script`.
@@ -198,7 +226,7 @@ mod tests {
     /// A single process is a quorum, so each operation takes one step, during which it may crash.
     #[test]
     fn a_single_process_conforms() {
-        let report = operating("MCAbdOne", shared(Majority::new(1)), &[&[Write(1), Read]], 1).explore();
+        let report = operating("MCAbdOne", shared(1), &[&[Write(1), Read]], 1).explore();
         report.is_not_refused();
         assert_eq!(Some(report.mapped), Manifest::read().run("MCAbdOne").distinct);
     }

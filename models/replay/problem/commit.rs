@@ -12,16 +12,28 @@ use tla_eval::Value;
 /// Maps a history.
 pub fn map(n: usize, history: &[Entry<Request, Indication>]) -> Mapped {
     let mut begun = BTreeMap::new();
-    for Entry { node, event, .. } in history {
-        if let Observed::Request(Request::Commit { number, participants }) = event {
-            begun.entry(Transaction { coordinator: (*node).into(), number: *number }).or_insert(*participants);
-        }
+    let mut events = BTreeMap::<Transaction, Vec<_>>::new();
+    for entry in history {
+        let transaction = match entry.event {
+            Observed::Request(Request::Commit { number, participants }) => {
+                let transaction = Transaction { coordinator: entry.node.into(), number };
+                begun.entry(transaction).or_insert(participants);
+                transaction
+            }
+            Observed::Request(Request::Vote { transaction, .. })
+            | Observed::Indication(Indication::Decided { transaction, .. }) => transaction,
+            _ => continue,
+        };
+        events.entry(transaction).or_default().push(entry);
     }
-    let traces = begun.into_iter().map(|(transaction, participants)| trace(n, transaction, participants, history));
-    Mapped { traces: traces.collect(), end: None }
+    Mapped::new(
+        begun.into_iter().map(|(transaction, participants)| trace(n, participants, &events[&transaction])),
+        None,
+    )
 }
 
-fn trace(n: usize, this: Transaction, participants: ProcessSet, history: &[Entry<Request, Indication>]) -> Trace {
+/// Maps the events of one transaction.
+fn trace(n: usize, participants: ProcessSet, history: &[&Entry<Request, Indication>]) -> Trace {
     let words = |all: &[BTreeSet<&str>]| by_process(all.iter().map(|own| set(own.iter().copied().map(string))));
     let state = |asked, votes: &[BTreeSet<&str>], decided: &[BTreeSet<&str>]| {
         variables([("asked", Value::Bool(asked)), ("votes", words(votes)), ("decided", words(decided))])
@@ -29,17 +41,15 @@ fn trace(n: usize, this: Transaction, participants: ProcessSet, history: &[Entry
     let (mut asked, mut votes, mut decided) = (false, vec![BTreeSet::new(); n], vec![BTreeSet::new(); n]);
     let mut trace = Trace::new("Commit", state(asked, &votes, &decided));
     for entry in history {
-        let (node, id) = (entry.node, entry.node.into());
+        let node = entry.node;
         match entry.event {
-            Observed::Request(Request::Commit { number, .. }) if (id, number) == (this.coordinator, this.number) => {
-                asked = true;
-            }
-            Observed::Request(Request::Vote { transaction, vote })
-                if transaction == this && participants.contains(id) && votes[node].is_empty() =>
+            Observed::Request(Request::Commit { .. }) => asked = true,
+            Observed::Request(Request::Vote { vote, .. })
+                if participants.contains(node.into()) && votes[node].is_empty() =>
             {
                 votes[node].insert(if vote == Vote::Yes { "yes" } else { "no" });
             }
-            Observed::Indication(Indication::Decided { transaction, decision }) if transaction == this => {
+            Observed::Indication(Indication::Decided { decision, .. }) => {
                 decided[node].insert(if decision == Decision::Commit { "commit" } else { "abort" });
             }
             _ => continue,

@@ -209,7 +209,7 @@ pub fn map(n: usize, crdt: Crdt, history: &[Entry<Change, Told>]) -> Mapped {
         .constant("Edits", number(history.len()))
         .constant("Keys", numbers(1..=keys.len()))
         .constant("Lossless", Value::Bool(lossless));
-    Mapped { traces: vec![trace], end }
+    Mapped::new([trace], end)
 }
 
 fn counts(n: usize, version: &VectorClock) -> Value {

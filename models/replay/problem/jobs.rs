@@ -18,7 +18,7 @@ pub type Event = Entry<Handle<Payload>, Indication<Payload>>;
 /// When an indication is repeated.
 pub fn map(n: usize, history: &[Event]) -> Result<Mapped, Unmapped> {
     let traces = (0..n).map(|node| trace(history.iter().filter(|entry| entry.node == node)));
-    Ok(Mapped { traces: traces.collect::<Result<_, _>>()?, end: None })
+    Ok(Mapped::new(traces.collect::<Result<Vec<_>, _>>()?, None))
 }
 
 fn trace<'h>(history: impl Iterator<Item = &'h Event>) -> Result<Trace, Unmapped> {

@@ -113,7 +113,7 @@ pub fn map(consistency: Consistency, history: &[Entry<Access, Answer>]) -> Mappe
         let state = variables([("history", tuple(object.operations.iter().zip(0..).map(Operation::value)))]);
         step(&mut object.trace, entry, state);
     }
-    Mapped { traces: objects.into_values().map(|object| object.finish(consistency)).collect(), end }
+    Mapped::new(objects.into_values().map(|object| object.finish(consistency)), end)
 }
 
 /// Returns whether a request is refused later. The specification has no step for such a request.

@@ -5,24 +5,28 @@
 //!
 //! | problem | specification | the check ends |
 //! | --- | --- | --- |
-//! | links, broadcast, active replication | `Delivery.tla` | at a restart, or a snapshot of `durable_causal` |
-//! | handshake | `Handshake.tla` | at a restart |
+//! | links, broadcast, active replication | `Delivery.tla` | at a restart, or at a [backlog](delivery::map) |
+//! | handshake | `Handshake.tla` | at a restart, or after 100 requests |
 //! | TCP | `Stream.tla`, for each connection | at a restart |
-//! | job handlers | `Jobs.tla`, for each node | at a restart |
-//! | consensus | `Consensus.tla` | at a restart |
-//! | generals | `Generals.tla` | at a restart |
+//! | job handlers | `Jobs.tla`, for each node | at a restart, or after 100 requests |
+//! | consensus | `Consensus.tla` | at a restart, or after 100 requests |
+//! | generals | `Generals.tla` | at a restart, or after 100 requests |
 //! | registers, shared memory, state machines | `Histories.tla` | after 14 operations, or 6 concurrent ones |
-//! | release consistency | `ReleaseConsistency.tla` | at a restart |
+//! | release consistency | `ReleaseConsistency.tla` | at a restart, or after 100 requests |
 //! | commit | `Commit.tla`, for each transaction | |
 //! | transactions | `Transactions.tla` | after 14 transactions, or 6 concurrent ones |
 //! | detectors, elections, mutexes | `Detector.tla`, `Election.tla`, `Mutex.tla` | at a restart |
-//! | NTP, leases | `Readings.tla`, `Tenures.tla` | at a restart |
-//! | stores with siblings | `Siblings.tla` | at a restart |
-//! | CRDTs | `Convergence.tla` | at a restart, or when a value is added twice; `LastWriter` after 10 values |
-//! | batch jobs | `Batch.tla` | |
+//! | NTP, leases | `Readings.tla`, `Tenures.tla` | at a restart, or after 100 requests |
+//! | stores with siblings | `Siblings.tla` | at a restart, or after 100 requests |
+//! | CRDTs | `Convergence.tla` | at a restart, or after 100 requests |
+//! | batch jobs | `Batch.tla` | after 100 requests |
 //!
-//! The specifications with a limit search all orders or all subsets. Records of `commit_wait`, `spanner`, `gfs`,
-//! `counter` and `chandy_lamport` are not checked; the verdict gives the reason.
+//! The check of `durable_causal` also ends at a snapshot, that of a CRDT when a value is added twice, and that of
+//! `LastWriter` after 10 values.
+//!
+//! A specification with a limit keeps every request in its state, or searches all orders or all subsets. The others
+//! take linear time. Records of `commit_wait`, `spanner`, `gfs`, `counter` and `chandy_lamport` are not checked; the
+//! verdict gives the reason.
 
 pub mod batch;
 pub mod commit;
@@ -74,31 +78,41 @@ pub struct Checked {
     pub events: usize,
 }
 
-/// A history as behaviors of a specification.
+/// A history that has been checked as behaviors of a specification.
 pub struct Mapped {
-    traces: Vec<Trace>,
+    /// The sum of the reports, up to the first behavior that is refused. `None` if there is no behavior.
+    report: Option<Report>,
     /// The index of the first event that is left out.
     end: Option<usize>,
 }
 
 impl Mapped {
     fn whole(trace: Trace) -> Self {
-        Mapped { traces: vec![trace], end: None }
+        Mapped::new([trace], None)
     }
 
-    /// Checks all behaviors, up to the first that is refused. Returns `None` if there is none.
-    pub fn check(&self) -> Option<Report> {
-        let mut reports = self.traces.iter().map(Trace::check);
-        let mut all = reports.next()?;
-        while all.refusal.is_none()
-            && let Some(report) = reports.next()
-        {
-            all.transitions += report.transitions;
-            all.pairs += report.pairs;
-            all.actions.iter_mut().zip(report.actions).for_each(|((_, sum), (_, steps))| *sum += steps);
-            all.refusal = report.refusal;
-        }
-        Some(all)
+    fn new(traces: impl IntoIterator<Item = Trace>, end: Option<usize>) -> Self {
+        Mapped::of_reports(traces.into_iter().map(|trace| trace.check()), end)
+    }
+
+    fn of_reports(mut reports: impl Iterator<Item = Report>, end: Option<usize>) -> Self {
+        let report = reports.next().map(|mut all| {
+            while all.refusal.is_none()
+                && let Some(report) = reports.next()
+            {
+                all.transitions += report.transitions;
+                all.pairs += report.pairs;
+                all.actions.iter_mut().zip(report.actions).for_each(|((_, sum), (_, steps))| *sum += steps);
+                all.refusal = report.refusal;
+            }
+            all
+        });
+        Mapped { report, end }
+    }
+
+    /// Returns the report on all behaviors, up to the first that is refused, or `None` if there is no behavior.
+    pub fn report(self) -> Option<Report> {
+        self.report
     }
 }
 
@@ -107,6 +121,8 @@ const PROCESSES_MAX: usize = 9;
 /// The number of operations, and of concurrent ones, whose orders a specification may have to search.
 const OPERATIONS_MAX: usize = 14;
 const CONCURRENT_MAX: usize = 6;
+/// The number of requests that a specification checks if each of them makes its later steps slower.
+const REQUESTS_MAX: usize = 100;
 
 /// Checks at most `events` events of a history of `n` nodes, besides the requests that a state machine refuses.
 ///
@@ -124,6 +140,19 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
     let restart = (0..history.len()).find(|at| !knows_restarts && is_crash(history, *at, true));
     let events = match problem {
         Problem::StateMachine(machine) => machine::with_refusals(machine, history, events),
+        Problem::Handshake
+        | Problem::Jobs
+        | Problem::Consensus { .. }
+        | Problem::Generals
+        | Problem::ReleaseConsistency
+        | Problem::Time
+        | Problem::Lease
+        | Problem::Siblings { .. }
+        | Problem::Crdt(_)
+        | Problem::Batch => {
+            let mut requests = (0..history.len()).filter(|at| matches!(history[*at].event, Observed::Request(_)));
+            requests.nth(REQUESTS_MAX).map_or(events, |at| at.min(events))
+        }
         _ => events,
     };
     let history = &history[..restart.unwrap_or(history.len()).min(events)];
@@ -132,7 +161,8 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
         Problem::Broadcast { order, logged, .. } => {
             let merge = history.iter().position(|entry| logged && delivery::is_merge(entry));
             let before = delivery::of_broadcast(logged, &history[..merge.unwrap_or(history.len())]);
-            Mapped { end: merge, ..delivery::map(n, true, order, &before)? }
+            let mapped = delivery::map(n, true, order, &before)?;
+            Mapped { end: mapped.end.or(merge), ..mapped }
         }
         Problem::Handshake => handshake::map(&typed(history))?,
         Problem::Stream => stream::map(&typed(history))?,
@@ -165,9 +195,9 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
             return Err(Unmapped::Unknown("Snapshot.tla models only an application that passes coins around a ring"));
         }
     };
-    let report =
-        mapped.check().ok_or(Unmapped::Unknown("the recordings contain no request that the specification models"))?;
-    Ok(Checked { report, events: mapped.end.unwrap_or(history.len()) })
+    let Mapped { report, end } = mapped;
+    let report = report.ok_or(Unmapped::Unknown("the recordings contain no request that the specification models"))?;
+    Ok(Checked { report, events: end.unwrap_or(history.len()) })
 }
 
 /// Returns whether an event stops a node; if `restarted`, one that starts again.
@@ -207,7 +237,11 @@ fn translated<R, I, S, J, Js: IntoIterator<Item = J>>(
 
 /// Adds the state after an event to a trace.
 fn step<R: Debug, I: Debug>(trace: &mut Trace, entry: &Entry<R, I>, state: State) {
-    trace.step(entry.at, format!("node {}: {:?}", entry.node, entry.event), state);
+    trace.step(entry.at, description(entry), state);
+}
+
+fn description<R: Debug, I: Debug>(entry: &Entry<R, I>) -> String {
+    format!("node {}: {:?}", entry.node, entry.event)
 }
 
 /// Numbers values from 1 on, in the order in which they first occur.

@@ -86,5 +86,5 @@ pub fn map(history: &[Event]) -> Result<Mapped, Unmapped> {
         step(trace, entry, connection.state());
     }
     let traces = connections.into_values().map(|(_, trace)| trace.constant("Messages", number(history.len())));
-    Ok(Mapped { traces: traces.collect(), end: None })
+    Ok(Mapped::new(traces, None))
 }

@@ -120,5 +120,5 @@ pub fn map(history: &[Entry<Submit, Ended>]) -> Mapped {
         .constant("Values", number(names.most_values()))
         .constant("Offered", set(all.iter().map(|submitted| submitted.does.clone())))
         .constant("Limit", number(all.len()));
-    Mapped { traces: vec![trace], end }
+    Mapped::new([trace], end)
 }

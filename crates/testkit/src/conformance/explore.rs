@@ -18,9 +18,6 @@ use synod_platform::budget::Budget;
 const BETWEEN_MAX: usize = 3;
 /// The least memory of a state, in bytes.
 const STATE_BYTES: u64 = 128;
-/// The [size](Judge::size) of the mapped states above which a check of one run forgets them. Until then, they spare it
-/// the conversion of the values that stay.
-const REMEMBERED_MAX: usize = 1 << 18;
 
 impl Conformance {
     /// Checks every step of the system against the specification, breadth first, up to the first rejected step.
@@ -258,7 +255,7 @@ impl<'c> Comparison<'c> {
 
     /// Forgets the other mapped states if they have become many. Returns the new index of the one that is kept.
     pub(super) fn forget_all_but(&mut self, kept: Kept) -> Result<Kept, Error> {
-        if self.judge.size() <= REMEMBERED_MAX {
+        if !self.judge.is_full() {
             return Ok(kept);
         }
         self.allowed.clear();

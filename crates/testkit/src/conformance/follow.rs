@@ -8,6 +8,10 @@ use ahash::HashMap;
 use stateright::Model;
 use synod::system::{AnyState, AnyStep};
 
+/// The steps after which a check [forgets](Conformance::forgetting). That maps a state again, so it is not worth doing
+/// for the few values that one step adds.
+const FORGETTING_STEPS: u32 = 8;
+
 /// A step that the system itself does not allow.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NotAStep {
@@ -23,7 +27,8 @@ impl Conformance {
     ///
     /// Once the specification has allowed a delivery to remove its message, the messages that the run ignores or never
     /// delivers are removed too, between two steps. The time for a step then does not grow with the run. If the
-    /// network [keeps](synod::system::AnySystem::keeps_messages) all messages, each step takes longer than the last.
+    /// network [keeps](synod::system::AnySystem::keeps_messages) all messages, each step takes longer than the last,
+    /// unless the check is [`forgetting`](Self::forgetting).
     ///
     /// Old states are forgotten, so the report may count a state or step of the specification more than once.
     ///
@@ -41,6 +46,7 @@ impl Conformance {
         let mut kept = or_panic(comparison.begin(&state));
         let mut deliveries = Deliveries::of(run);
         let mut removes_messages = false;
+        let mut remembered_steps = 0;
         for (place, step) in run.iter().enumerate() {
             deliveries.take(step);
             let not_a_step = || NotAStep { place, step: self.system.format_action(step) };
@@ -60,9 +66,17 @@ impl Conformance {
                     removes_messages |= step.delivery().as_ref() == Some(step) && !self.system.keeps_messages();
                     state = next;
                     kept = next_kept;
+                    remembered_steps += 1;
                 }
             }
-            if removes_messages && let Some(rest) = deliveries.without_lost_messages(&state) {
+            let rest = match &self.forget {
+                Some(forget) if remembered_steps >= FORGETTING_STEPS => {
+                    remembered_steps = 0;
+                    Some(forget(&deliveries.without_lost_messages(&state)))
+                }
+                _ => removes_messages.then(|| deliveries.without_lost_messages(&state)),
+            };
+            if let Some(rest) = rest.filter(|rest| *rest != state) {
                 state = rest;
                 kept = or_panic(comparison.arrive(&state));
             }
@@ -118,14 +132,13 @@ impl Deliveries {
         }
     }
 
-    /// Returns the state without the copies of messages that the rest of the run cannot deliver, if it has any.
-    fn without_lost_messages(&self, state: &AnyState) -> Option<AnyState> {
+    /// Returns the state without the copies of messages that the rest of the run cannot deliver.
+    fn without_lost_messages(&self, state: &AnyState) -> AnyState {
         let mut copies = HashMap::<AnyStep, usize>::default();
-        let rest = state.with_messages(|delivery| {
+        state.with_messages(|delivery| {
             let copies = copies.entry(delivery.clone()).or_default();
             *copies += 1;
             self.0.get(delivery).is_some_and(|deliveries| *copies <= *deliveries)
-        });
-        (rest != *state).then_some(rest)
+        })
     }
 }

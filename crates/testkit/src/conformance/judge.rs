@@ -18,6 +18,10 @@ pub(super) struct Kept(usize);
 /// the start of a check, all actions are tried, so that a small check counts exactly.
 const COVERAGE_STEPS: u64 = 64;
 
+/// The number of elements in the values of all states above which a check of one run forgets them. Until then, they
+/// spare it the conversion of the values that stay.
+const REMEMBERED_MAX: usize = 1 << 18;
+
 /// Which variables a step changes, in their order.
 type Changed = Vec<bool>;
 
@@ -76,9 +80,9 @@ impl<'t> Judge<'t> {
         })
     }
 
-    /// Returns the number of elements in the values of all states.
-    pub(super) fn size(&self) -> usize {
-        self.states.size()
+    /// Returns `true` if a check of one run should forget its earlier states.
+    pub(super) fn is_full(&self) -> bool {
+        self.states.size() > REMEMBERED_MAX
     }
 
     /// Forgets all other states, and all steps. Returns the new index of the state.

@@ -66,7 +66,7 @@ pub use source::{embed, is_there, locate};
 pub use suite::{Instance, RefusedMutant, Suite};
 pub use synod::check::Walks;
 pub use tla_eval::{State as SpecState, Value};
-pub use trace::Trace;
+pub use trace::{Follower, Trace};
 
 use error::or_panic;
 use manifest::OrderedRun;
@@ -81,6 +81,7 @@ use synod::system::{AnyState, AnyStep, AnySystem, Death, System, View};
 
 type Map = Box<dyn Fn(&AnyState) -> SpecState + Send + Sync>;
 type Between = Box<dyn Fn(&Transition<'_>) -> Vec<SpecState> + Send + Sync>;
+type Forget = Box<dyn Fn(&AnyState) -> AnyState + Send + Sync>;
 
 /// A system and its refinement mapping to a specification.
 pub struct Conformance {
@@ -96,6 +97,7 @@ pub struct Conformance {
     system: AnySystem,
     map: Map,
     between: Between,
+    forget: Option<Forget>,
 }
 
 impl Conformance {
@@ -158,6 +160,7 @@ impl Conformance {
             system,
             map,
             between,
+            forget: None,
         }
     }
 
@@ -229,6 +232,20 @@ impl Conformance {
     /// depend only on its argument.
     pub fn between(self, between: impl Fn(&Transition<'_>) -> Vec<SpecState> + Send + Sync + 'static) -> Self {
         Conformance { between: Box::new(between), ..self }
+    }
+
+    /// Lets [`follow`](Self::follow) check a long run in linear time, although the specification remembers every
+    /// message. Between two steps, it then removes the messages that the rest of the run does not deliver, and calls
+    /// `forget` on the system's history. Other checks forget nothing.
+    ///
+    /// No guard of `Next` may read what is removed. A rule such as "no message of this ballot has been sent" would
+    /// hold for a forgotten message, and a quorum of old messages would be missing.
+    ///
+    /// # Panics
+    ///
+    /// The check panics if `H` is not the system's history type.
+    pub fn forgetting<H: Data>(self, forget: fn(&mut H)) -> Self {
+        Conformance { forget: Some(Box::new(move |state| state.with_history(forget))), ..self }
     }
 
     /// Makes every call of the system's code and of the refinement mapping through `scope`, which must call its

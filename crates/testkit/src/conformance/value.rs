@@ -36,10 +36,18 @@ pub fn string(text: &str) -> Value {
 }
 
 /// Returns `number` as letters, counted from 1: "a", "b" … "z", "aa", "ab" …
-pub fn letters(number: u8) -> Value {
-    let (before, last) = ((number - 1) / 26, (b'a' + (number - 1) % 26) as char);
-    let first = (before > 0).then(|| (b'a' + before - 1) as char);
-    string(&first.into_iter().chain([last]).collect::<String>())
+pub fn letters(number: impl Into<u64>) -> Value {
+    letters_of(number.into())
+}
+
+#[inline(never)]
+fn letters_of(mut number: u64) -> Value {
+    let mut text = String::new();
+    while let Some(before) = number.checked_sub(1) {
+        text.insert(0, char::from(b'a' + (before % 26) as u8));
+        number = before / 26;
+    }
+    string(&text)
 }
 
 /// Returns a set.
@@ -118,4 +126,14 @@ fn named(values: &mut [(&str, Value)]) -> BTreeMap<String, Value> {
         named.insert(name.to_string(), mem::replace(value, Value::Bool(false)));
     }
     named
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn letters_continue_beyond_two() {
+        assert_eq!([1_u16, 26, 27, 702, 703].map(letters), ["a", "z", "aa", "zz", "aaa"].map(string));
+    }
 }

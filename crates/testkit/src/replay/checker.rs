@@ -24,8 +24,8 @@ impl Outcome {
         spec && self.nodes.iter().all(|node| node.difference.is_none())
     }
 
-    /// Returns `true` if the check is incomplete: the start of an incarnation's recording was removed, or the run
-    /// exceeds the step limit.
+    /// Returns `true` if the check is incomplete: the start of an incarnation's recording was removed, or the
+    /// specification has checked only the start of the run.
     pub fn is_incomplete(&self) -> bool {
         let spec = matches!(self.spec, Verdict::Judged { steps, taken, .. } if steps < taken);
         spec || self.nodes.iter().any(|node| node.unjudged > 0)
@@ -60,7 +60,7 @@ pub trait Checker: Send + Sync {
     fn algorithm(&self) -> &'static str;
 
     /// Replays the recordings of some or all nodes of a cluster, and checks at most `steps` steps of the merged run
-    /// against the specification. Each step takes longer to check than the previous one.
+    /// against the specification.
     ///
     /// # Errors
     ///

@@ -29,6 +29,7 @@
 
 mod checker;
 mod either;
+mod limit;
 mod oracle;
 mod replayer;
 mod report;
@@ -37,6 +38,7 @@ mod specification;
 
 pub use checker::{Checker, Outcome, Verdict};
 pub use either::Either;
+pub use limit::within_requests;
 pub use oracle::{Entry, Oracle, OracleError, OracleVerdict, require};
 pub use replayer::Replayer;
 pub use report::Report;

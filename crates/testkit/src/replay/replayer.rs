@@ -1,5 +1,6 @@
 //! The recording checker for one type of actor.
 
+use super::limit::{within_a_system, within_requests};
 use super::oracle::{self, Oracle};
 use super::rerun::{Ordinal, rerun};
 use super::specification::{FollowSpec, SpecError, SpecResult, follow_on_either_network};
@@ -19,9 +20,6 @@ use synod::system::System;
 /// With more processes, there are too many quorums to enumerate.
 const PROCESSES_MAX: usize = 9;
 
-/// The largest crash budget that a system supports.
-const CRASHES_MAX: usize = u8::MAX as usize;
-
 /// Checks recordings by replaying them with one type of actor.
 ///
 /// The number of processes comes from the recording. Every other setting of the actor must match the one that was
@@ -33,6 +31,8 @@ pub struct Replayer<A: Runnable> {
     /// Whether processes may have joined after the actor was created.
     grows: bool,
     spec: Option<FollowSpec<A>>,
+    /// Returns how many steps at the start of a run the specification checks.
+    spec_limit: fn(&Merged<A>) -> usize,
     oracles: Vec<Box<dyn Oracle<A::Request, A::Indication>>>,
 }
 
@@ -40,8 +40,15 @@ impl<A: Runnable> Replayer<A> {
     /// Creates a checker for nodes that were recorded as `algorithm`. `make` creates the actor for a given number of
     /// processes.
     pub fn new(algorithm: &'static str, make: impl Fn(usize) -> A + Send + Sync + 'static) -> Self {
-        let comparison = Saving::whole().into();
-        Replayer { algorithm, make: Arc::new(make), comparison, grows: false, spec: None, oracles: Vec::new() }
+        Replayer {
+            algorithm,
+            make: Arc::new(make),
+            comparison: Saving::whole().into(),
+            grows: false,
+            spec: None,
+            spec_limit: |run| run.steps.len(),
+            oracles: Vec::new(),
+        }
     }
 
     /// Expects the recording to contain patches to the actor's storage instead of whole values.
@@ -81,7 +88,9 @@ impl<A: Runnable> Replayer<A> {
     ///
     /// A delivery removes its message, unless the recording delivers it again. If the specification rejects that, the
     /// run is checked on a [system](super::system_of) in which every message stays in flight. Each step then takes
-    /// longer than the previous one.
+    /// longer than the previous one, unless the check is [`forgetting`](Conformance::forgetting).
+    ///
+    /// The check ends after 65,535 requests or 255 restarts.
     pub fn with_conformance(self, conformance: impl Fn(System<A>) -> Conformance + Send + Sync + 'static) -> Self {
         let make = self.make.clone();
         self.with_spec(move |run| {
@@ -98,13 +107,23 @@ impl<A: Runnable> Replayer<A> {
 
     /// Like [`with_spec`](Self::with_spec), for a specification whose values are small numbers. `make` creates the
     /// actor for numeric values, and `number` converts each request.
+    ///
+    /// The check ends after 255 requests, so that a `u8` can number them. For wider numbers, call
+    /// [`with_spec_limit`](Self::with_spec_limit) afterwards.
     pub fn with_numbered_spec<B: Module<Timer = A::Timer, Random = A::Random>>(
         self,
         make: impl Fn(usize) -> B + Send + Sync + 'static,
         number: fn(Ordinal, &A::Request) -> Result<B::Request, SpecError>,
         spec: impl Fn(&Merged<B>) -> Result<SpecResult, SpecError> + Send + Sync + 'static,
     ) -> Self {
-        self.with_spec(move |run| spec(&rerun(run, &make, number)?))
+        let numbered = self.with_spec(move |run| spec(&rerun(run, &make, number)?));
+        numbered.with_spec_limit(|run| within_requests(run, u8::MAX.into()))
+    }
+
+    /// Checks only the start of a long run against the specification, whose state may grow with every request. `limit`
+    /// returns the number of steps, usually from [`within_requests`]. The report of a longer run is incomplete.
+    pub fn with_spec_limit(self, limit: fn(&Merged<A>) -> usize) -> Self {
+        Replayer { spec_limit: limit, ..self }
     }
 
     /// Erases the type of the actor, for a list of checkers.
@@ -112,8 +131,8 @@ impl<A: Runnable> Replayer<A> {
         Box::new(self)
     }
 
-    /// Checks the recordings in `paths`, which are files or directories. The specification check covers the whole run;
-    /// [`replay`](super::replay) takes a limit.
+    /// Checks the recordings in `paths`, which are files or directories. To limit the steps that the specification
+    /// checks, call [`replay`](super::replay).
     ///
     /// # Errors
     ///
@@ -148,12 +167,10 @@ impl<A: Runnable> Replayer<A> {
             Err(impossible) => return Verdict::Impossible(impossible.to_string()),
         };
         let taken = merged.steps.len();
+        let steps = steps.min(within_a_system(&merged)).min((self.spec_limit)(&merged));
         let merged = merged.first(steps);
         if merged.requests.len() > PROCESSES_MAX {
             return Verdict::NotJudged(format!("the specification check supports at most {PROCESSES_MAX} processes"));
-        }
-        if merged.crashes > CRASHES_MAX {
-            return Verdict::NotJudged(format!("the specification check supports at most {CRASHES_MAX} crashes"));
         }
         match spec(&merged) {
             Ok(SpecResult { report, refused }) => {

@@ -106,7 +106,7 @@ fn write_node(f: &mut fmt::Formatter<'_>, replayed: &Replayed) -> fmt::Result {
 
 fn write_spec(f: &mut fmt::Formatter<'_>, verdict: &Verdict, nodes: usize) -> fmt::Result {
     let (word, why) = verdict.summary();
-    let Verdict::Judged { steps, taken, crashes, .. } = verdict else {
+    let Verdict::Judged { steps, taken, crashes, report, .. } = verdict else {
         return write!(f, "spec: {word}: {}", why.unwrap_or_default());
     };
     let first = if steps < taken { format!("the first {} of ", grouped(*steps as u64)) } else { String::new() };
@@ -115,6 +115,7 @@ fn write_spec(f: &mut fmt::Formatter<'_>, verdict: &Verdict, nodes: usize) -> fm
         1 => "1 crash".to_string(),
         more => format!("{more} crashes"),
     };
-    write!(f, "spec: {first}{} merged from {nodes} nodes, with {crashes}: {word}", counted(*taken as u64, "step"))?;
+    let taken = counted(*taken as u64, "step");
+    write!(f, "spec: {first}{taken} against {}.tla, merged from {nodes} nodes, with {crashes}: {word}", report.spec)?;
     why.map_or(Ok(()), |why| write!(f, "\n{why}"))
 }

@@ -23,23 +23,24 @@ impl Ordinal {
     ///
     /// # Errors
     ///
-    /// Fails if the position exceeds 255, the largest `u8`.
-    pub fn own(self) -> Result<u8, SpecError> {
-        u8::try_from(self.own).map_err(|_| too_many())
+    /// Fails if the position does not fit into `T`.
+    pub fn own<T: TryFrom<usize>>(self) -> Result<T, SpecError> {
+        narrow(self.own)
     }
 
     /// Returns the position among the requests of all processes, starting at 1.
     ///
     /// # Errors
     ///
-    /// Fails if the position exceeds 255.
-    pub fn all(self) -> Result<u8, SpecError> {
-        u8::try_from(self.all).map_err(|_| too_many())
+    /// Fails if the position does not fit into `T`.
+    pub fn all<T: TryFrom<usize>>(self) -> Result<T, SpecError> {
+        narrow(self.all)
     }
 }
 
-fn too_many() -> SpecError {
-    SpecError::unknown("the specification check supports at most 255 requests")
+fn narrow<T: TryFrom<usize>>(position: usize) -> Result<T, SpecError> {
+    T::try_from(position)
+        .map_err(|_| SpecError::unknown(format!("the specification has no value for request {position}")))
 }
 
 /// Reproduces `run` with the actors that `make` creates. `request` converts each request, and each delivery carries the

@@ -58,7 +58,7 @@ pub fn system_of<A: Module, H: Data>(system: System<A, H>, run: &Merged<A>) -> S
 ///
 /// # Panics
 ///
-/// Panics if the run has more than 255 crashes. A [`Replayer`](super::Replayer) checks no such run.
+/// Panics if the run has more than 255 crashes. A [`Replayer`](super::Replayer) ends its check before that.
 pub fn crashes<A: Module>(run: &Merged<A>) -> u8 {
     u8::try_from(run.crashes).expect("a system allows at most 255 crashes")
 }

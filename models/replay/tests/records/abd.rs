@@ -49,6 +49,19 @@ fn a_three_node_run_conforms_to_the_spec() {
 }
 
 #[test]
+fn a_run_with_more_than_255_writes_is_checked_to_its_end() {
+    let directory = tempfile::tempdir().unwrap();
+    let cluster = Cluster::start("abd", |n| Stubborn::new(register(n)), directory.path());
+    for number in 0..600 {
+        let id = number as usize % 3;
+        cluster.request(id, if number % 2 == 0 { write(number, "tea") } else { Request::Read { number } });
+        cluster.told(id);
+    }
+    cluster.shut_down();
+    assert_eq!(allowed_by("abd", directory.path()), ("Abd", true));
+}
+
+#[test]
 fn overlapping_requests_are_checked_against_the_actor_only() {
     let directory = tempfile::tempdir().unwrap();
     let mut cluster = Cluster::start("abd", register, directory.path());

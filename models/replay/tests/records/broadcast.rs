@@ -51,6 +51,18 @@ fn is_allowed_in<A: Talking>(judge: &dyn Judge, make: fn(usize) -> A, actions: &
 }
 
 #[test]
+fn a_run_that_is_too_long_for_the_protocol_is_checked_to_its_end_against_the_problem() {
+    let directory = tempfile::tempdir().unwrap();
+    let cluster = Cluster::start("eager", |n| on_links(Eager::new(n)), directory.path());
+    for number in 0..300 {
+        say(&cluster, number % 3, &number.to_string());
+        (0..3).for_each(|id| _ = cluster.told(id));
+    }
+    cluster.shut_down();
+    assert_eq!(allowed_by("eager", directory.path()), ("Delivery", true));
+}
+
+#[test]
 fn best_effort_broadcast_is_allowed_by_its_spec() {
     let actions = ["NextBroadcast", "NextDeliver"];
     is_allowed_in(&*judge("best_effort"), BestEffort::new, &actions);

@@ -35,6 +35,14 @@ fn is_refused(judgement: &Judgement, kind: &str, action: &str) {
     assert!(refusal.kind == kind && is_close, "{report}");
 }
 
+/// Checks a recording as `synod replay` does. Returns the specification that allows it, and whether it covers all.
+fn allowed_by(algorithm: &str, directory: &Path) -> (&'static str, bool) {
+    let judge = synod_replay::judges().into_iter().find(|judge| judge.algorithm() == algorithm).unwrap();
+    let judgement = judged(&*judge, directory);
+    assert!(judgement.is_ok(), "{judgement:?}");
+    (held(&judgement).spec, !judgement.is_incomplete())
+}
+
 fn held(judgement: &Judgement) -> &Report {
     match &judgement.spec {
         Verdict::Judged { report, .. } => report,

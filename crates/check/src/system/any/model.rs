@@ -5,7 +5,7 @@ use super::cells::{AnyCells, Lately, in_words};
 use super::digested::{Digested, Kept, values};
 use super::parameters::Resizable;
 use super::twin::{erased_envelope, erased_local, typed_local};
-use super::value::shared;
+use super::value::{any, copy, shared};
 use crate::event::{Data, Module};
 use crate::system::fault::Death;
 use crate::system::global::{Cells, Standing, Step};
@@ -283,6 +283,19 @@ impl AnyState {
     pub fn with_messages(&self, mut keep: impl FnMut(&AnyStep) -> bool) -> Self {
         let mut state = self.clone();
         state.kept.retain_messages(|envelope, _| keep(&AnyStep::delivering(envelope)));
+        state
+    }
+
+    /// Returns the state after `change` has been applied to its history.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `H` is not the system's history type.
+    pub fn with_history<H: Data>(&self, change: impl FnOnce(&mut H)) -> Self {
+        let mut history = copy::<H>(&self.kept.history.value);
+        change(&mut history);
+        let mut state = self.clone();
+        state.kept.history = any(history).into();
         state
     }
 

@@ -54,6 +54,10 @@ fn run(letters: impl IntoIterator<Item = (u16, usize)>) -> Merged<Mail> {
 /// Checks a run against a specification in which `receive` describes the number of messages after a delivery. Returns
 /// the index of the rejected step, and the most messages that a state had in flight.
 fn check(receive: &str, run: &Merged<Mail>) -> (Option<usize>, usize) {
+    check_with(receive, run, |conformance| conformance)
+}
+
+fn check_with(receive: &str, run: &Merged<Mail>, adapt: fn(Conformance) -> Conformance) -> (Option<usize>, usize) {
     let module = format!(
         r"---- MODULE Mail ----
 EXTENDS Naturals
@@ -68,11 +72,11 @@ Next == Send \/ Receive
     let most = Arc::new(AtomicUsize::new(0));
     let conformance = |system: System<Mail>| {
         let most = most.clone();
-        Conformance::from_modules("Mail", modules, system, move |view| {
+        adapt(Conformance::from_modules("Mail", modules, system, move |view| {
             most.fetch_max(view.messages.count(), Ordering::Relaxed);
             let received: u16 = view.processes.states().map(|(_, count)| count).sum();
             variables([("flying", number(view.messages.count())), ("received", number(received))])
-        })
+        }))
     };
     let result = follow_on_either_network(System::new([Mail, Mail]), &conformance, run).expect("it is a run");
     (result.report.refusal.map(|refusal| refusal.place), most.load(Ordering::Relaxed))
@@ -113,4 +117,22 @@ fn the_rejected_step_is_that_of_the_specifications_own_network() {
 fn a_long_run_keeps_neither_delivered_nor_ignored_nor_lost_messages() {
     let letters = (1..2_000).flat_map(|letter| [(letter, 1), (0, 1), (letter + 10_000, 0)]);
     assert_eq!(check(REMOVES, &run(letters)), (None, 1));
+}
+
+#[test]
+fn a_forgetting_check_keeps_only_the_messages_that_are_delivered_again() {
+    let forgetting = |conformance: Conformance| conformance.forgetting(|(): &mut ()| ());
+    let mut run = run((1..2_000).map(|letter| (letter, 1)));
+    run.steps.push(run.steps[1].clone());
+    run.origins.push(run.origins[1]);
+    run.places.push(run.places[1].clone());
+    // The first letter stays, beside the four that eight steps send.
+    assert_eq!(check_with(KEEPS, &run, forgetting), (None, 5));
+    assert_eq!(check_with(&format!(r"{KEEPS} /\ received < 100"), &run, forgetting).0, Some(201));
+}
+
+#[test]
+fn a_limit_ends_the_run_before_the_first_request_that_exceeds_it() {
+    let run = run([(1, 2), (2, 0), (3, 1)]);
+    assert_eq!([0, 1, 2, 3].map(|requests| crate::replay::within_requests(&run, requests)), [0, 3, 4, 6]);
 }

@@ -169,7 +169,7 @@ impl<R: Clone, I: Clone> Checks<'_, R, I> {
         assert!(violation.starts_with(property), "{property}: {violation}");
         if let Some(spec) = self.spec {
             let refused = match spec(&history) {
-                Ok(mapped) => mapped.check().and_then(|report| report.refusal).map(|refusal| refusal.place),
+                Ok(mapped) => mapped.report().and_then(|report| report.refusal).map(|refusal| refusal.place),
                 Err(Unmapped::Impossible(at, _)) => Some(at),
                 Err(Unmapped::Unknown(_)) => None,
             };
