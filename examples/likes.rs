@@ -24,7 +24,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
         for amount in 1..=10 {
             likes.edit(amount).await?;
         }
-        tags.edit(edit).await?;
+        tags.edit_from(&tags.read().await?, edit).await?;
         likes.shutdown().await?;
         tags.shutdown().await?;
     }

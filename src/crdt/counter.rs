@@ -33,7 +33,7 @@
 
 #![doc(alias("G-Counter", "PN-Counter"))]
 
-use crate::crdt::{Crdt, Dot, Mergeable, Refusal, Versioned};
+use crate::crdt::{BlindEdits, Crdt, Dot, Mergeable, Refusal, Versioned};
 use crate::event::Data;
 use crate::patch::Patch;
 use crate::time::vector::VectorClock;
@@ -108,6 +108,8 @@ impl<A: Data + Copy + Into<i128>> Crdt for Counter<A> {
         self.changes_since(before)
     }
 }
+
+impl<A: Data + Copy + Into<i128>> BlindEdits for Counter<A> {}
 
 impl<A: Data + Copy + Into<i128>> Mergeable for Counter<A> {
     type Part = Vec<[u64; 2]>;

@@ -35,7 +35,7 @@
 
 #![doc(alias("LWW", "LWW map", "LWW register", "last writer wins"))]
 
-use crate::crdt::{Crdt, Dot, Mergeable, MergeableMap, Put, Refusal, Versioned, in_bounded_parts};
+use crate::crdt::{BlindEdits, Crdt, Dot, Mergeable, MergeableMap, Put, Refusal, Versioned, in_bounded_parts};
 use crate::event::Data;
 use crate::patch::{MapChange, Patch};
 use crate::shared_map::SharedMap;
@@ -118,6 +118,9 @@ impl<K: Data, V: Data> Crdt for LastWriter<K, V> {
         Some(Put { key: key.clone(), value: write.value.clone() })
     }
 }
+
+/// The last write wins, whether or not its author has read the one before.
+impl<K: Data, V: Data> BlindEdits for LastWriter<K, V> {}
 
 impl<K: Data, V: Data> Mergeable for LastWriter<K, V> {
     type Part = Vec<(K, Write<V>)>;

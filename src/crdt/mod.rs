@@ -45,7 +45,7 @@ mod value;
 pub use map::MergeableMap;
 pub use replica::{OnBroadcast, OnLog, Replica, State};
 pub use sequence::Sequence;
-pub use value::{Crdt, Dot, Mergeable, Versioned, in_bounded_parts, in_parts};
+pub use value::{BlindEdits, Crdt, Dot, Mergeable, Rebase, Versioned, in_bounded_parts, in_parts};
 
 use crate::broadcast::durable_causal;
 use crate::time::vector::VectorClock;
@@ -114,6 +114,9 @@ pub enum Refusal {
     Overflow,
     /// The underlying log rejected the update.
     Log(durable_causal::Error),
+    /// The edit would replace initial content that the value which its caller has read lacks. That value comes from
+    /// another replica or cluster.
+    Unread,
 }
 
 impl fmt::Display for Refusal {
@@ -122,6 +125,9 @@ impl fmt::Display for Refusal {
             Refusal::BeyondTheEnd(length) => write!(f, "the edit is out of bounds: the length is {length}"),
             Refusal::Overflow => write!(f, "the edit would overflow a counter"),
             Refusal::Log(error) => error.fmt(f),
+            Refusal::Unread => {
+                write!(f, "the edit would replace an initial value that was not read; read this replica")
+            }
         }
     }
 }

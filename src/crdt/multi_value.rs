@@ -22,7 +22,8 @@
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slide 95 and exercise 22.
 //!
-//! **Cost** of an edit: the IDs of the writes that it replaces. A key has at most one value per process.
+//! **Cost** of an edit: the IDs of the writes that it replaces. A key has at most one value per process,
+//! and one more for each edit from an [outdated read](Rebase).
 //!
 //! **Deviations.** The source gives each value a vector clock. Here a value carries the ID (dot) of its write, and the
 //! replica's version vector shows which writes were replaced. So a removed key leaves no tombstone.
@@ -33,7 +34,7 @@
 
 #![doc(alias("MV register", "multi-value register", "siblings"))]
 
-use crate::crdt::{Crdt, Dot, Mergeable, MergeableMap, Put, Refusal, Versioned, in_bounded_parts};
+use crate::crdt::{Crdt, Dot, Mergeable, MergeableMap, Put, Rebase, Refusal, Versioned, in_bounded_parts};
 use crate::event::Data;
 use crate::patch::{MapChange, Patch};
 use crate::shared_map::SharedMap;
@@ -111,6 +112,20 @@ impl<K: Data, V: Data> Crdt for MultiValue<K, V> {
     }
 }
 
+impl<K: Data, V: Data> Rebase for MultiValue<K, V> {
+    /// Replaces the values of the key that `read` has. Any others stay, as if their writes were concurrent.
+    fn prepare_from(&self, read: &Self, _dot: Dot, put: Put<K, V>) -> Result<Self::Update, Refusal> {
+        // An ID alone is not enough, because a cluster that was restored from a backup uses the IDs again.
+        let known = read.siblings(&put.key);
+        let current = self.siblings(&put.key);
+        // Every update replaces the initial content.
+        if current.difference(&known).any(|(dot, _)| dot.number == 0) {
+            return Err(Refusal::Unread);
+        }
+        Ok((put, current.intersection(&known).map(|(dot, _)| *dot).collect()))
+    }
+}
+
 /// Creates an initial value, which must be the same at all replicas. Of equal keys, the last counts.
 impl<K: Data, V: Data> FromIterator<(K, V)> for MultiValue<K, V> {
     fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
@@ -185,6 +200,52 @@ mod tests {
         assert_eq!(here.merge(&there), [('x', vec![1, 2])]);
         here.edit(0.into(), Put { key: 'x', value: None }).unwrap();
         assert_eq!((here.merge(&there), here.value), (vec![], MultiValue::default()));
+    }
+
+    fn put(value: Option<u8>) -> Put<char, u8> {
+        Put { key: 'x', value }
+    }
+
+    /// Applies an edit of process 0 that was computed from `read`, and returns the values.
+    fn edit_from(
+        copy: &mut Versioned<MultiValue<char, u8>>,
+        read: &MultiValue<char, u8>,
+        value: Option<u8>,
+    ) -> Vec<u8> {
+        let update = copy.value.prepare_from(read, copy.next_of(0.into()), put(value)).unwrap();
+        copy.apply(0.into(), update);
+        copy.value.get(&'x')
+    }
+
+    #[test]
+    fn an_edit_from_a_read_replaces_only_the_values_that_were_read() {
+        let mut copy = Versioned::new(MultiValue::from_iter([('x', 1)]));
+        let mut peer = copy.clone();
+        let read = copy.value.clone();
+        assert_eq!(edit_from(&mut copy, &read, Some(2)), [2]);
+        assert_eq!(edit_from(&mut copy, &read, Some(3)), [2, 3]);
+        assert_eq!(edit_from(&mut copy, &read, None), [2, 3]);
+        peer.merge(&copy);
+        assert_eq!(peer, copy);
+        assert_eq!(edit_from(&mut copy, &peer.value, Some(4)), [4]);
+    }
+
+    #[test]
+    fn a_read_of_another_cluster_replaces_nothing_that_it_lacks() {
+        let mut other = Versioned::new(MultiValue::default());
+        other.edit(0.into(), put(Some(1))).unwrap();
+        let mut copy = Versioned::new(MultiValue::from_iter([('x', 2)]));
+        assert_eq!(copy.value.prepare_from(&other.value, Dot::default(), put(None)), Err(Refusal::Unread));
+        copy.edit(0.into(), put(Some(3))).unwrap();
+        assert_eq!(edit_from(&mut copy, &other.value, None), [3]);
+    }
+
+    #[test]
+    fn an_edit_names_no_write_that_has_not_arrived() {
+        let mut ahead = Versioned::new(MultiValue::default());
+        ahead.edit(1.into(), put(Some(1))).unwrap();
+        let update = MultiValue::default().prepare_from(&ahead.value, Dot::default(), put(None));
+        assert_eq!(update, Ok((put(None), Vec::new())));
     }
 
     #[test]

@@ -35,7 +35,7 @@
 #![doc(alias("OR-Set", "add-wins set", "AWSet", "ORSWOT"))]
 
 use crate::crdt::multi_value::{MultiValue, Siblings};
-use crate::crdt::{Crdt, Dot, Mergeable, MergeableMap, Put, Refusal, Versioned};
+use crate::crdt::{Crdt, Dot, Mergeable, MergeableMap, Put, Rebase, Refusal, Versioned};
 use crate::event::Data;
 use crate::patch::Patch;
 use crate::shared_map::SharedMap;
@@ -127,6 +127,18 @@ impl<T: Data> Crdt for OrSet<T> {
     }
 }
 
+impl<T: Data> Rebase for OrSet<T> {
+    /// A removal cancels only the additions that `read` has.
+    fn prepare_from(&self, read: &Self, dot: Dot, edit: Edit<T>) -> Result<Self::Update, Refusal> {
+        // An addition keeps the element, so it may stand in for all earlier ones. That bounds their IDs.
+        if matches!(edit, Edit::Add(_)) {
+            return self.prepare(dot, edit);
+        }
+        let (_, observed) = self.0.prepare_from(&read.0, dot, edit.clone().into_put())?;
+        Ok((edit, observed))
+    }
+}
+
 /// Creates an initial value, which must be the same at all replicas.
 impl<T: Data> FromIterator<T> for OrSet<T> {
     fn from_iter<I: IntoIterator<Item = T>>(elements: I) -> Self {
@@ -201,6 +213,16 @@ mod tests {
         });
         let first = sizes.next().unwrap();
         assert!(sizes.all(|size| size == first));
+    }
+
+    #[test]
+    fn additions_from_one_read_keep_one_id() {
+        let mut copy = Versioned::new(OrSet::default());
+        for _ in 0..3 {
+            let update = copy.value.prepare_from(&OrSet::default(), copy.next_of(0.into()), Edit::Add('x')).unwrap();
+            copy.apply(0.into(), update);
+        }
+        assert_eq!(copy.value.entries()[&'x'].len(), 1);
     }
 
     #[test]

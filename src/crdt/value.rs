@@ -59,18 +59,41 @@ pub trait Crdt: Data {
         None
     }
 
-    /// Turns a draft, which [`prepare`](Self::prepare) has made from an earlier value, into an update of this value.
-    /// Only the handle of a text calls it.
-    #[doc(hidden)]
-    fn rebase(&self, _dot: Dot, draft: Self::Update) -> Self::Update {
-        draft
-    }
-
     /// Turns a value that edits have built into an initial value with the same content. A type that stores [`Dot`]s
     /// must give them the number 0, because new edits reuse the others. The default returns the value unchanged.
     fn into_initial(self) -> Self {
         self
     }
+}
+
+/// A CRDT whose edits mean the same whatever their author has read, such as the increments of a counter.
+///
+/// A type whose edits replace or delete what their author has seen must implement [`Rebase`] instead.
+#[diagnostic::on_unimplemented(
+    message = "an edit of `{Self}` must name the value that its caller has read",
+    label = "call `edit_from(&read, edit)`, with a value that `read()` has returned",
+    note = "for your own CRDT, implement `crdt::Rebase`, or `crdt::BlindEdits` if its edits depend on no read"
+)]
+pub trait BlindEdits: Crdt {}
+
+/// A CRDT whose edits replace or delete what their author has seen. A replica may have changed since the author read
+/// it, so such an edit names the value that was read.
+#[diagnostic::on_unimplemented(
+    message = "an edit of `{Self}` does not depend on a read",
+    label = "call `edit(edit)`",
+    note = "for your own CRDT whose edits replace or delete what was read, implement `crdt::Rebase`"
+)]
+pub trait Rebase: Crdt {
+    /// Turns an edit that was computed from `read` into an update of this value, as [`Crdt::prepare`] does for an edit
+    /// of this value itself.
+    ///
+    /// The update must replace or delete only content that both values have. `read` may be older than this value, or
+    /// come from a replica that is ahead of it.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the edit is invalid for `read`, or cannot spare what `read` lacks.
+    fn prepare_from(&self, read: &Self, dot: Dot, edit: Self::Edit) -> Result<Self::Update, Refusal>;
 }
 
 /// A CRDT that also supports state-based replication: whole states can be sent and merged.

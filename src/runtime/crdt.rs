@@ -14,6 +14,7 @@
 
 mod actor;
 mod backup;
+mod basis;
 mod monitor;
 mod origin;
 mod readable;
@@ -29,7 +30,8 @@ use super::node::{self, CallError};
 use super::transport::tcp::{CborTcp, Fingerprints, Tcp};
 use crate::broadcast::durable_causal::{self, DurableCausal};
 use crate::crdt::last_writer::{LastWriter, Write};
-use crate::crdt::{Mergeable, Put, Refusal, Versioned};
+use crate::crdt::or_set::{self, OrSet};
+use crate::crdt::{BlindEdits, Mergeable, Put, Rebase, Refusal, Versioned};
 use crate::event::Data;
 use crate::runtime::node::{Config, Handle, Node, hosting};
 use crate::stack::Either;
@@ -37,6 +39,7 @@ use crate::time::lamport::Timestamp;
 use crate::time::vector::VectorClock;
 use actor::{Process, Request, Response};
 use backup::Backup;
+use basis::Basis;
 use monitor::Monitor;
 use origin::{Given, Origin};
 use readable::Rejection;
@@ -226,15 +229,46 @@ fn follow_version<R, T: Send + 'static>(node: &Handle<R, Response<T>>) -> watch:
 impl<T: Mergeable> Replica<T> {
     /// Applies an edit to this replica, and waits until it is durable here. Peers get it in the background.
     ///
-    /// An index refers to the value at that moment. For an index into a text that was read, use [`Replica::splice`].
+    /// This is for counters and last-writer-wins maps. The other types need [`edit_from`](Self::edit_from).
     ///
     /// # Errors
     ///
     /// Fails if the type refuses the edit, or the node has stopped. [`node::Error::Encoding`] refuses an edit that
     /// could not be read back, or that uses an enum variant or a field that a known peer's release lacks. It has then
     /// had no effect.
-    pub async fn edit(&self, edit: T::Edit) -> Result<(), Error> {
-        self.call(|number| Request::Edit(number, edit)).await.map(drop)
+    pub async fn edit(&self, edit: T::Edit) -> Result<(), Error>
+    where
+        T: BlindEdits,
+    {
+        self.call(|number| Request::Edit(number, edit, None)).await.map(drop)
+    }
+
+    /// Applies an edit that was computed from `read`, a value that [`read`](Self::read) has returned, and waits until
+    /// it is durable here. Peers get it in the background.
+    ///
+    /// The edit replaces or deletes only what `read` has. Whatever has reached the replica since then stays.
+    ///
+    /// ```no_run
+    /// use synod::crdt::{Put, multi_value::MultiValue};
+    /// use synod::runtime::crdt::{Error, Replica};
+    ///
+    /// async fn add_cake(carts: &Replica<MultiValue<u32, Vec<String>>>, user: u32) -> Result<(), Error> {
+    ///     let read = carts.read().await?;
+    ///     let mut cart = read.get(&user).concat();
+    ///     cart.push("cake".into());
+    ///     carts.edit_from(&read, Put { key: user, value: Some(cart) }).await
+    /// }
+    /// ```
+    ///
+    /// # Errors
+    ///
+    /// See [`edit`](Self::edit).
+    pub async fn edit_from(&self, read: &T, edit: T::Edit) -> Result<(), Error>
+    where
+        T: Rebase,
+    {
+        let basis = Basis::new(read.clone());
+        self.call(|number| Request::Edit(number, edit, Some(basis))).await.map(drop)
     }
 
     /// Returns the value of this replica, which may lack edits of its peers.
@@ -288,6 +322,17 @@ impl<T: Mergeable> Replica<T> {
             Response::Rejected(_, Rejection::Unreadable(reason)) => Err(node::Error::Encoding(reason).into()),
             response => Ok(response),
         }
+    }
+}
+
+impl<T: Data> Replica<OrSet<T>> {
+    /// Adds an element. Unlike a [removal](Self::edit_from), that depends on no read.
+    ///
+    /// # Errors
+    ///
+    /// See [`edit`](Self::edit).
+    pub async fn add(&self, element: T) -> Result<(), Error> {
+        self.edit_from(&OrSet::default(), or_set::Edit::Add(element)).await
     }
 }
 

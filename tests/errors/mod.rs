@@ -70,3 +70,9 @@ fn a_generic_layer_error_names_the_missing_payload_bound() {
     let errors = said.lines().filter(|line| line.starts_with("error[")).count();
     assert!(errors < 20, "{errors} errors: {said}");
 }
+
+#[test]
+fn an_edit_that_must_name_its_read_is_reported_with_the_call_for_it() {
+    let said = said_to("unread_edit.rs");
+    assert_eq!(said.matches("call `edit_from(&read, edit)`").count(), 3, "{said}");
+}

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::time::Duration;
 use synod::crdt::last_writer::LastWriter;
 use synod::crdt::or_set::{Edit, OrSet};
-use synod::crdt::{Crdt, Dot, Mergeable, Refusal, Splice, Versioned, text::Text};
+use synod::crdt::{BlindEdits, Crdt, Dot, Mergeable, Refusal, Splice, Versioned, text::Text};
 use synod::event::Data;
 use synod::runtime::crdt::{Map, Replica};
 use synod::runtime::node::{CallError, Error};
@@ -93,6 +93,8 @@ impl Crdt for Overwritten {
     }
 }
 
+impl BlindEdits for Overwritten {}
+
 impl Mergeable for Overwritten {
     type Part = u8;
 
@@ -136,9 +138,9 @@ async fn concurrent_edits_of_a_text_cause_no_report() {
         sandbox.partition([0]);
         for (id, replica) in replicas.iter().enumerate() {
             for index in 0..20 {
-                replica.edit(Splice::insert(round + index, "é")).await.unwrap();
+                replica.splice(&replica.read().await.unwrap(), Splice::insert(round + index, "é")).await.unwrap();
             }
-            replica.edit(Splice::delete(3 * id + round, 5)).await.unwrap();
+            replica.splice(&replica.read().await.unwrap(), Splice::delete(3 * id + round, 5)).await.unwrap();
         }
         sandbox.heal();
         sleep(SETTLE).await;
@@ -270,11 +272,11 @@ async fn a_backup_founds_a_cluster_that_rejects_the_former_one_and_needs_the_fil
     let backup = files.path().join("backup");
     let [lost, survivor]: [Set; 2] = [open(&sandbox, 0).await, open(&sandbox, 3).await];
     for edit in [Edit::Add(1), Edit::Add(2), Edit::Add(3), Edit::Remove(2)] {
-        lost.edit(edit).await.unwrap();
+        lost.edit_from(&lost.read().await.unwrap(), edit).await.unwrap();
     }
     assert_eq!(lost.backup(&backup).await.unwrap(), VectorClock::from(vec![4]));
     assert!(lost.backup(&backup).await.unwrap_err().to_string().contains("already exists"));
-    lost.edit(Edit::Add(4)).await.unwrap();
+    lost.add(4).await.unwrap();
     sleep(SETTLE).await;
     lost.shutdown().await.unwrap();
     let in_place = restore::<OrSet<u8>>(&sandbox, 0, &backup).await.unwrap_err();
@@ -283,8 +285,8 @@ async fn a_backup_founds_a_cluster_that_rejects_the_former_one_and_needs_the_fil
     // The new replicas have IDs that the survivor has never met, so only the backup tells them apart.
     let first: Set = restore(&sandbox, 1, &backup).await.unwrap();
     let second: Set = restore(&sandbox, 2, &backup).await.unwrap();
-    first.edit(Edit::Remove(1)).await.unwrap();
-    second.edit(Edit::Add(5)).await.unwrap();
+    first.edit_from(&first.read().await.unwrap(), Edit::Remove(1)).await.unwrap();
+    second.add(5).await.unwrap();
     sleep(SETTLE).await;
     assert_eq!([elements(&first).await, elements(&second).await], [[3, 5]; 2]);
     assert_eq!(elements(&survivor).await, [1, 3, 4]);
@@ -296,7 +298,7 @@ async fn a_backup_founds_a_cluster_that_rejects_the_former_one_and_needs_the_fil
     second.shutdown().await.unwrap();
     let first: Set = restore(&sandbox, 1, &backup).await.unwrap();
     let second: Set = open(&sandbox, 2).await;
-    first.edit(Edit::Remove(3)).await.unwrap();
+    first.edit_from(&first.read().await.unwrap(), Edit::Remove(3)).await.unwrap();
     sleep(SETTLE).await;
     assert_eq!(elements(&second).await, [5]);
 }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
-use synod::crdt::or_set::{Edit, OrSet};
+use synod::crdt::or_set::OrSet;
 use synod::crdt::{Splice, text::Text};
 use synod::replication::dynamo::{Context, Dynamo};
 use synod::runtime::node::{CallError, Error};
@@ -130,11 +130,11 @@ async fn a_late_unreadable_edit_is_refused_and_stops_no_node() {
     let sandbox = Sandbox::new(3);
     let first = set(&sandbox, 0, None).await.unwrap();
     for _ in 0..150 {
-        first.edit(Edit::Add(USER)).await.unwrap();
+        first.add(USER).await.unwrap();
     }
-    let refused = first.edit(Edit::Add(UNREADABLE)).await;
+    let refused = first.add(UNREADABLE).await;
     assert!(matches!(refused, Err(CallError::Node(Error::Encoding(_)))), "{refused:?}");
-    first.edit(Edit::Add(USER)).await.unwrap();
+    first.add(USER).await.unwrap();
     first.shutdown().await.unwrap();
     let replicas = [set::<Item>(&sandbox, 0, None).await.unwrap(), set(&sandbox, 1, None).await.unwrap()];
     sleep(Duration::from_secs(10)).await;
@@ -147,7 +147,7 @@ async fn another_type_is_refused_or_gets_the_same_value() {
     for encoding in [Encoding::Postcard, Encoding::Cbor] {
         let sandbox = Sandbox::new(3);
         let unsigned = set(&sandbox, 0, Some(encoding)).await.unwrap();
-        unsigned.edit(Edit::Add(7_u64)).await.unwrap();
+        unsigned.add(7_u64).await.unwrap();
         let signed = set::<i64>(&sandbox, 1, None).await.unwrap();
         sleep(Duration::from_secs(10)).await;
         let expected = (encoding == Encoding::Cbor).then_some(&7);
@@ -170,8 +170,8 @@ async fn a_large_text_survives_a_restart_and_reaches_a_later_replica() {
     let open =
         |id| sandbox.run(id, crdt::Replica::open(Text::default(), config(&sandbox, id, None), sandbox.directory(id)));
     let first = open(0).await.unwrap();
-    first.edit(Splice::insert(0, format!("ab{text}"))).await.unwrap();
-    first.edit(Splice::delete(0, 2)).await.unwrap();
+    first.splice(&first.read().await.unwrap(), Splice::insert(0, format!("ab{text}"))).await.unwrap();
+    first.splice(&first.read().await.unwrap(), Splice::delete(0, 2)).await.unwrap();
     first.shutdown().await.unwrap();
     let replicas = [open(0).await.unwrap(), open(1).await.unwrap()];
     sleep(Duration::from_secs(10)).await;

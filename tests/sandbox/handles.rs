@@ -12,7 +12,7 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 use synod::consensus::pbft::Pbft;
 use synod::consensus::replicated_log::{Indication, Request};
-use synod::crdt::or_set::{Edit, OrSet};
+use synod::crdt::or_set::OrSet;
 use synod::quorum::Byzantine;
 use synod::replication::dynamo::{Context, Dynamo};
 use synod::runtime::replica::{Engine, Options, Replicated, Sandbox};
@@ -102,7 +102,7 @@ impl Handle {
         let write = async {
             match self {
                 Handle::Replica(replica) => replica.propose((value, String::new())).await.is_ok(),
-                Handle::Set(set) => set.edit(Edit::Add(item(value))).await.is_ok(),
+                Handle::Set(set) => set.add(item(value)).await.is_ok(),
                 Handle::Dynamo(node) => node.put(item(0), item(value), Context::default()).await.is_ok(),
                 Handle::Pbft(node) => {
                     let request = Request::Propose { number: value, command: item(value) };

@@ -18,3 +18,4 @@ mod restarts;
 mod retries;
 mod reuse;
 mod text;
+mod unread_values;

@@ -169,7 +169,7 @@ async fn a_text_that_began_with_edits_reopens_whether_or_not_its_log_has_their_i
             node.shutdown().await.unwrap();
         } else {
             let replica = open().await.unwrap();
-            replica.edit(Splice::delete(1, 1)).await.unwrap();
+            replica.splice(&replica.read().await.unwrap(), Splice::delete(1, 1)).await.unwrap();
             replica.shutdown().await.unwrap();
         }
         assert_eq!(open().await.unwrap().read().await.unwrap().to_string(), "ac");

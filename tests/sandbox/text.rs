@@ -19,8 +19,8 @@ async fn a_splice_hits_the_characters_that_were_read() {
     let sandbox = Sandbox::new(2);
     let replicas = [open(&sandbox, 0).await, open(&sandbox, 1).await];
     let read = replicas[0].read().await.unwrap();
-    replicas[1].edit(Splice::insert(9, "!")).await.unwrap();
-    replicas[1].edit(Splice::insert(0, "new ")).await.unwrap();
+    replicas[1].splice(&replicas[1].read().await.unwrap(), Splice::insert(9, "!")).await.unwrap();
+    replicas[1].splice(&replicas[1].read().await.unwrap(), Splice::insert(0, "new ")).await.unwrap();
     sleep(SETTLE).await;
     replicas[0].splice(&read, Splice { index: 7, delete: 4, insert: "DONE".into() }).await.unwrap();
     let beyond = replicas[0].splice(&read, Splice::insert(13, "x")).await;
@@ -38,7 +38,7 @@ async fn a_snapshot_of_typed_letters_survives_a_restart_and_reaches_a_peer() {
     sleep(SETTLE).await;
     replicas[1].shutdown().await.unwrap();
     for index in 0..synod::broadcast::durable_causal::PERIOD as usize + 10 {
-        replicas[0].edit(Splice::insert(index, "x")).await.unwrap();
+        replicas[0].splice(&replicas[0].read().await.unwrap(), Splice::insert(index, "x")).await.unwrap();
     }
     let typed = replicas[0].read().await.unwrap();
     replicas[0].shutdown().await.unwrap();

@@ -58,7 +58,7 @@ mod tests;
 
 pub use position::{Position, Step, between};
 
-use crate::crdt::{Crdt, Dot, Mergeable, Refusal, Sequence, Splice, Versioned, in_bounded_parts};
+use crate::crdt::{Crdt, Dot, Mergeable, Rebase, Refusal, Sequence, Splice, Versioned, in_bounded_parts};
 use crate::patch::Patch;
 use crate::time::vector::VectorClock;
 use anchors::Anchors;
@@ -204,8 +204,17 @@ impl Crdt for Text {
         self.replace(&deleted, inserted)
     }
 
-    /// Deletes what remains of the draft's characters, and inserts its text where they stood.
-    fn rebase(&self, dot: Dot, draft: Update) -> Update {
+    fn into_initial(self) -> Self {
+        let has_edits = Vec::from(self.clone()).iter().any(|run| run.first.last.dot.number > 0);
+        if has_edits { Text::from(self.to_string().as_str()) } else { self }
+    }
+}
+
+impl Rebase for Text {
+    /// Deletes what remains of the splice's characters, and inserts its text where they stood.
+    fn prepare_from(&self, read: &Text, dot: Dot, splice: Splice) -> Result<Update, Refusal> {
+        // The draft only finds the place. The inserted run gets its ID and its position below.
+        let draft = read.prepare(Dot::default(), splice)?;
         // To delete a character that has not arrived here would break causal order.
         let is_here = |wanted: &Character| self.characters.iter_from(self.index_of(&wanted.0)).next() == Some(wanted);
         let remaining = Vec::from_iter(draft.deleted.iter().flat_map(Run::characters).filter(is_here));
@@ -216,12 +225,7 @@ impl Crdt for Text {
             let index = self.characters.partition_point(|(other, _)| anchors.compare(other, place).is_lt());
             self.run_at(index..index, dot, run.text)
         });
-        Update { deleted: runs(remaining.iter()), inserted }
-    }
-
-    fn into_initial(self) -> Self {
-        let has_edits = Vec::from(self.clone()).iter().any(|run| run.first.last.dot.number > 0);
-        if has_edits { Text::from(self.to_string().as_str()) } else { self }
+        Ok(Update { deleted: runs(remaining.iter()), inserted })
     }
 }
 

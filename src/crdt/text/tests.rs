@@ -330,7 +330,7 @@ fn a_malformed_pack_is_refused_when_it_is_decoded() {
 
 /// Applies a splice that was computed from `read`, and returns the text.
 fn rebased(copy: &mut Versioned<Text>, read: &Text, splice: Splice) -> String {
-    let update = copy.value.rebase(copy.next_of(0.into()), read.prepare(Dot::default(), splice).unwrap());
+    let update = copy.value.prepare_from(read, copy.next_of(0.into()), splice).unwrap();
     copy.apply(0.into(), update);
     copy.value.to_string().replace(['(', ')'], "")
 }
@@ -356,8 +356,7 @@ fn a_rebased_splice_deletes_no_character_that_has_not_arrived() {
     let mut behind = Versioned::new(Text::from("ab"));
     let mut ahead = behind.clone();
     type_in(&mut ahead, 1, 1, "x");
-    let draft = ahead.value.prepare(Dot::default(), Splice::delete(0, 2)).unwrap();
-    let update = behind.value.rebase(behind.next_of(0.into()), draft);
+    let update = behind.value.prepare_from(&ahead.value, behind.next_of(0.into()), Splice::delete(0, 2)).unwrap();
     behind.apply(0.into(), update.clone());
     ahead.apply(0.into(), update);
     assert_eq!([behind.value.to_string(), ahead.value.to_string()], ["b", "xb"]);

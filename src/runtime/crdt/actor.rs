@@ -3,6 +3,7 @@
 //! It has the messages and the storage of the plain [`Stack`]. It only prepares the edits itself, so that it can
 //! [refuse](readable) them, and notes each message of a peer for the status.
 
+use super::basis::Basis;
 use super::readable::{self, Rejection};
 use super::status::Contacts;
 use crate::broadcast::durable_causal::{DurableCausal, Message};
@@ -21,9 +22,8 @@ type OnLog<T> = Stack<crdt::Replica<Prepared<T>>, DurableCausal<<T as Crdt>::Upd
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Request<T: Crdt> {
-    Edit(u64, T::Edit),
-    /// An update that was prepared from an earlier value.
-    Rebase(u64, T::Update),
+    /// An edit, and what its caller has read if the edit depends on that.
+    Edit(u64, T::Edit, Option<Basis<T>>),
     Read(u64),
 }
 
@@ -111,9 +111,8 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned>> Actor for Process<T> {
         // The log delivers an update to its author in the step that broadcasts it, so the value has all earlier edits.
         let Versioned { version, value: Prepared { value, .. } } = &state.layer.copy;
         let dot = state.layer.copy.next_of(id);
-        let (number, update) = match event {
-            Event::Request(Request::Edit(number, edit)) => (number, value.prepare(dot, edit)),
-            Event::Request(Request::Rebase(number, draft)) => (number, Ok(value.rebase(dot, draft))),
+        let (number, edit, basis) = match event {
+            Event::Request(Request::Edit(number, edit, basis)) => (number, edit, basis),
             Event::Request(Request::Read(number)) => {
                 let copy = Versioned { version: version.clone(), value: value.clone() };
                 return out.indicate(id, Response::Value(number, copy));
@@ -125,8 +124,11 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned>> Actor for Process<T> {
             }
             Event::Indication(_) => return,
         };
-        let admit = |update| readable::admit(value, dot, update, self.host(), &self.update_shape);
-        match update.map_err(Rejection::OfType).and_then(admit) {
+        let prepare = |edit| match &basis {
+            Some(basis) => basis.prepare(value, dot, edit),
+            None => value.prepare(dot, edit),
+        };
+        match readable::admit::<T>(edit, prepare, self.host(), &self.update_shape) {
             Ok(update) => {
                 let event = Event::Request(crdt::Request::Edit { number, edit: update });
                 Self::delegate(out, |commands| self.stack.on_msg(id, state, from, event, commands));

@@ -3,7 +3,7 @@
 //! An encoding may round a value, or skip a field. An author that kept the original would differ from its peers for
 //! ever, with an equal version. And updates are delivered in order, so a peer that cannot read one gets no later one.
 
-use crate::crdt::{Dot, Mergeable, Refusal};
+use crate::crdt::{Mergeable, Refusal};
 use crate::runtime::codec::{self, Encoding, Shape};
 use crate::runtime::host::{InitialValue, Members};
 use serde::{Serialize, de::DeserializeOwned};
@@ -15,20 +15,20 @@ pub(super) enum Rejection {
     Unreadable(String),
 }
 
-/// Returns an update of `value` as peers will decode it. `shape` is that of the updates.
+/// Returns the update of an edit as peers will decode it. `shape` is that of the updates.
 pub(super) fn admit<T: Mergeable<Update: Serialize + DeserializeOwned>>(
-    value: &T,
-    dot: Dot,
-    original: T::Update,
+    edit: T::Edit,
+    prepare: impl Fn(T::Edit) -> Result<T::Update, Refusal>,
     host: &Members,
     shape: &Shape,
 ) -> Result<T::Update, Rejection> {
+    let original = prepare(edit).map_err(Rejection::OfType)?;
     let mut update = host.encoding().admit(&original).map_err(|error| Rejection::Unreadable(error.to_string()))?;
     // An update for another key or element has not observed the writes that it must replace.
     if update != original
         && let Some(edit) = T::edit_of(&update)
     {
-        update = value.prepare(dot, edit).map_err(Rejection::OfType)?;
+        update = prepare(edit).map_err(Rejection::OfType)?;
     }
     for (peer, types) in host.other_types() {
         // The recorded type of values is an enum, whose first variant has the updates.

@@ -1,16 +1,15 @@
 //! Edits of a text that a program has computed from an earlier read.
 
-use super::actor::Request;
 use super::{Error, Replica};
+use crate::crdt::Splice;
 use crate::crdt::text::Text;
-use crate::crdt::{Crdt, Dot, Splice};
 
 impl Replica<Text> {
     /// Applies a splice whose indices refer to `read`, a text that [`read`](Self::read) has returned, and waits until
     /// it is durable here.
     ///
     /// Edits since that read do not move the splice. It deletes those of its characters that remain, and inserts its
-    /// text in their place. With [`edit`](Self::edit), the indices would refer to the current text.
+    /// text in their place.
     ///
     /// ```no_run
     /// use synod::crdt::{Splice, text::Text};
@@ -30,8 +29,6 @@ impl Replica<Text> {
     ///
     /// Fails if the splice is out of bounds for `read`, or the node has stopped.
     pub async fn splice(&self, read: &Text, splice: Splice) -> Result<(), Error> {
-        // The node gives the edit its ID, and its final position.
-        let draft = read.prepare(Dot::default(), splice).map_err(Error::Failed)?;
-        self.call(|number| Request::Rebase(number, draft)).await.map(drop)
+        self.edit_from(read, splice).await
     }
 }

@@ -11,9 +11,9 @@ use synod::crdt::counter::PnCounter;
 use synod::crdt::last_writer::LastWriter;
 use synod::crdt::or_set::{Edit, OrSet};
 use synod::crdt::text::Text;
-use synod::crdt::{Mergeable, Put, Splice};
+use synod::crdt::{Mergeable, Put, Rebase, Splice};
 use synod::runtime::Config;
-use synod::runtime::crdt::{Map, Replica};
+use synod::runtime::crdt::{Error, Map, Replica};
 use synod_test_support::wait::until_async;
 
 fn assert_sevens(map: &LastWriter<u64, u64>, count: u64) {
@@ -41,8 +41,15 @@ pub async fn maps(case: Case, count: u64) {
 
 /// Opens both replicas, and checks that each has `before` while it is alone. Then each makes one of the `edits`, and
 /// both must arrive at `after`.
-async fn continues<T>(case: Case, initial: T, show: fn(&T) -> String, before: &str, edits: [T::Edit; 2], after: &str)
-where
+async fn continues<T>(
+    case: Case,
+    initial: T,
+    show: fn(&T) -> String,
+    before: &str,
+    apply: impl AsyncFn(&Replica<T>, T::Edit) -> Result<(), Error>,
+    edits: [T::Edit; 2],
+    after: &str,
+) where
     T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>,
 {
     let fixture = case.copy(2);
@@ -50,7 +57,7 @@ where
     for (id, edit) in edits.into_iter().enumerate() {
         let replica = open(id, MIGRATION[0]).await.unwrap();
         assert_eq!(show(&replica.read().await.unwrap()), before, "replica {id}");
-        replica.edit(edit).await.unwrap();
+        apply(&replica, edit).await.unwrap();
         replica.shutdown().await.unwrap();
     }
     for &encoding in &MIGRATION[1..] {
@@ -64,9 +71,22 @@ where
     }
 }
 
+async fn edit_current<T: Mergeable + Rebase>(replica: &Replica<T>, edit: T::Edit) -> Result<(), Error> {
+    replica.edit_from(&replica.read().await?, edit).await
+}
+
 /// The edits were 1, 20, -300 and 4,000 before the snapshot, and 50,000 and -6 after it.
 pub async fn counter(case: Case) {
-    continues(case, PnCounter::default(), |counter| counter.get().to_string(), "53715", [100, -5], "53810").await
+    continues(
+        case,
+        PnCounter::default(),
+        |counter| counter.get().to_string(),
+        "53715",
+        Replica::edit,
+        [100, -5],
+        "53810",
+    )
+    .await
 }
 
 /// Before the snapshot, `milk`, `tea` and `salt` were added, and `salt` removed. After it, `rice` was added, and `milk`
@@ -74,7 +94,7 @@ pub async fn counter(case: Case) {
 pub async fn set(case: Case) {
     let show = |set: &OrSet<String>| Vec::from_iter(set.iter().cloned()).join(" ");
     let edits = [Edit::Remove("tea".into()), Edit::Add("salt".into())];
-    continues(case, OrSet::default(), show, "rice tea", edits, "rice salt").await
+    continues(case, OrSet::default(), show, "rice tea", edit_current, edits, "rice salt").await
 }
 
 /// Before the snapshot, keys 1, 2 and 3 were set to ten times the key, and 3 was removed. After it, 1 was set to 11,
@@ -83,7 +103,7 @@ pub async fn map_with_snapshot(case: Case) {
     let show = |map: &LastWriter<u64, u64>| format!("{:?}", Vec::from_iter(map.iter()));
     let edits = [Put { key: 2, value: None }, Put { key: 3, value: Some(31) }];
     let before = "[(1, 11), (2, 20), (4, 40)]";
-    continues(case, LastWriter::default(), show, before, edits, "[(1, 11), (3, 31), (4, 40)]").await
+    continues(case, LastWriter::default(), show, before, Replica::edit, edits, "[(1, 11), (3, 31), (4, 40)]").await
 }
 
 fn splice(index: usize, delete: usize, insert: &str) -> Splice {
@@ -95,7 +115,8 @@ fn splice(index: usize, delete: usize, insert: &str) -> Splice {
 /// end, and the comma replaced with ` or`.
 pub async fn text(case: Case, initial: &str) {
     let edits = [splice(0, 3, "milk"), splice(11, 5, " now")];
-    continues(case, Text::from(initial), Text::to_string, "tea or café time!", edits, "milk or café now!").await
+    continues(case, Text::from(initial), Text::to_string, "tea or café time!", edit_current, edits, "milk or café now!")
+        .await
 }
 
 pub async fn backup_of_map(case: Case) {
@@ -115,7 +136,7 @@ pub async fn backup_of_text(case: Case) {
         let config = Config::new(0, &fixture.addresses);
         let text = Replica::<Text>::restore(fixture.path("backup"), config, fixture.path(0)).await.unwrap();
         assert_eq!(text.read().await.unwrap().to_string(), expected);
-        text.edit(splice(7, 0, "a ")).await.unwrap();
+        text.splice(&text.read().await.unwrap(), splice(7, 0, "a ")).await.unwrap();
         text.shutdown().await.unwrap();
     }
 }

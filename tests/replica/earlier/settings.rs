@@ -5,7 +5,7 @@ use super::{pbft, spanner};
 use crate::cluster::{free_address, simulated};
 use std::fmt::Display;
 use std::time::Duration;
-use synod::crdt::or_set::{Edit, OrSet};
+use synod::crdt::or_set::OrSet;
 use synod::crdt::text::Text;
 use synod::replication::dynamo::Dynamo;
 use synod::runtime::crdt::Replica;
@@ -73,7 +73,7 @@ async fn a_directory_adopts_its_initial_value_and_forgets_a_wrong_one_that_a_pee
         assert!(is_refused(0).await);
 
         let first = open(0, &[]).await.unwrap();
-        first.edit(Edit::Add("jam".into())).await.unwrap();
+        first.add("jam".into()).await.unwrap();
         for (initial, is_accepted) in [(&["cake"][..], false), (&[], true)] {
             let second = open(1, initial).await.unwrap();
             tokio::time::sleep(Duration::from_secs(5)).await;

@@ -21,12 +21,12 @@ async fn all_replicas_of_a_set_have_the_decoded_element_and_any_can_remove_it() 
     let [Handle::Set(author), Handle::Set(peer)] = &handles[..] else { unreachable!() };
     for (element, expected) in rounded() {
         for remover in [author, peer] {
-            author.edit(Edit::Add(element.clone())).await.unwrap();
+            author.add(element.clone()).await.unwrap();
             sleep(SETTLE).await;
             for handle in &handles {
                 assert_eq!(handle.elements().await.last().map(times), Some(expected));
             }
-            remover.edit(Edit::Remove(element.clone())).await.unwrap();
+            remover.edit_from(&remover.read().await.unwrap(), Edit::Remove(element.clone())).await.unwrap();
             sleep(SETTLE).await;
             for handle in &handles {
                 assert_eq!(handle.elements().await, [item(0), item(1)]);

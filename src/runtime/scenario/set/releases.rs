@@ -67,11 +67,9 @@ impl<V: Data + Serialize + DeserializeOwned> Handle<V> {
 
     pub async fn edit(&self, element: Element<V>, adds: bool) -> Result<(), Error> {
         match (self, element) {
-            (Handle::First(replica), Element::Plain(value)) => {
-                replica.edit(edit(FirstElement::Plain(value), adds)).await
-            }
+            (Handle::First(replica), Element::Plain(value)) => edit(replica, FirstElement::Plain(value), adds).await,
             (Handle::First(_), Element::Novel(_)) => unreachable!("the first release has no such element"),
-            (Handle::Next(replica), element) => replica.edit(edit(element, adds)).await,
+            (Handle::Next(replica), element) => edit(replica, element, adds).await,
         }
     }
 }
@@ -88,6 +86,10 @@ async fn open<V, E: Data + Serialize + DeserializeOwned>(
     }
 }
 
-fn edit<E>(element: E, adds: bool) -> Edit<E> {
-    if adds { Edit::Add(element) } else { Edit::Remove(element) }
+async fn edit<E: Data>(replica: &Replica<OrSet<E>>, element: E, adds: bool) -> Result<(), Error> {
+    if adds {
+        replica.add(element).await
+    } else {
+        replica.edit_from(&replica.read().await?, Edit::Remove(element)).await
+    }
 }
