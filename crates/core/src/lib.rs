@@ -10,9 +10,9 @@ mod actor;
 pub mod runtime;
 mod util;
 
+pub use actor::{by_hand, crash_stop, event, link_model, stack, step};
 #[doc(hidden)]
-pub use actor::recovery;
-pub use actor::{by_hand, crash_stop, event, stack, step};
+pub use actor::{declaration, recovery};
 pub use stateright;
 pub use util::{
     bytes, copies, encoding, hasher, in_order, merkle, patch, quorum, random, received, rename, sharding, shared_map,

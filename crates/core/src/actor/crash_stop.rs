@@ -2,35 +2,20 @@
 //!
 //! A crash-stop algorithm keeps its state in memory. A process that restarts has forgotten its promises, while its
 //! peers still rely on them: a lock server grants its lock twice, and a broadcast reuses its sequence numbers.
-//! A node recognizes a restart by its store, so it needs one that outlives it.
 //!
-//! The declaration travels among the outputs of `on_start`, as the withdrawal of a random choice under a reserved key.
-//! So it passes through every composition of actors, and has no effect on a driver that does not know it. The checker
-//! ignores it: a system may still restart such an algorithm, to show what goes wrong.
+//! A node refuses a restart that its store shows. If the store is new too, the peers that have met the earlier run
+//! refuse the new one. [`Core::start`](crate::runtime::Core::start) refuses a start from a saved value.
 //!
-//! It is not a method of `Module`, because that trait has a blanket implementation.
+//! The checker ignores the declaration: a system may still restart such an algorithm, to show what goes wrong.
 
-use stateright::actor::{Actor, Command, Id, Out};
-
-/// Precedes the algorithm's name in the key. Compositions put their own prefixes before it.
-const MARK: &str = "\0crash-stop ";
+use crate::declaration::{Declaration, Declarations};
+use stateright::actor::{Actor, Id, Out};
 
 /// Declares that the algorithm with this name is incorrect if a process restarts. Call it in `on_start`.
 ///
 /// A layer calls [`Outputs::assume_crash_stop`](crate::stack::Outputs::assume_crash_stop) instead.
 pub fn assume<A: Actor>(algorithm: &str, out: &mut Out<A>) {
-    out.choose_random(key(algorithm), Vec::new());
-}
-
-#[doc(hidden)]
-pub fn key(algorithm: &str) -> String {
-    [MARK, algorithm].concat()
-}
-
-/// Returns the name of the algorithm, if this key of a random choice is a declaration.
-#[doc(hidden)]
-pub fn declared(key: &str) -> Option<&str> {
-    key.split_once(MARK).map(|(_, algorithm)| algorithm)
+    Declaration::CrashStop(algorithm).send(out);
 }
 
 /// Returns the name of a crash-stop algorithm that `actor` is or contains, if there is one.
@@ -44,10 +29,5 @@ pub fn declared(key: &str) -> Option<&str> {
 /// assert_eq!(crash_stop::assumed_by(&PerfectLinks::<u8>::new(), 0.into()), None);
 /// ```
 pub fn assumed_by<A: Actor>(actor: &A, id: Id) -> Option<String> {
-    let mut out = Out::new();
-    actor.on_start(id, &None, &mut out);
-    out.into_iter().find_map(|command| match command {
-        Command::ChooseRandom(key, _) => declared(&key).map(str::to_string),
-        _ => None,
-    })
+    Declarations::of(actor, id).crash_stop().map(str::to_string)
 }

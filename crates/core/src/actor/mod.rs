@@ -2,7 +2,9 @@
 
 pub mod by_hand;
 pub mod crash_stop;
+pub mod declaration;
 pub mod event;
+pub mod link_model;
 mod loopback;
 pub mod recovery;
 pub mod stack;

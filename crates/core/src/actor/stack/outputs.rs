@@ -1,6 +1,8 @@
 //! The outputs of a layer in a step.
 
 use super::Layer;
+use crate::declaration::Declaration;
+use crate::link_model::Links;
 use std::ops::Range;
 use std::time::Duration;
 
@@ -48,7 +50,19 @@ impl<L: Layer> Outputs<L> {
     /// Declares that the layer with this name is incorrect if a process restarts, so that a node
     /// [refuses a restart](crate::crash_stop). Call it in [`Layer::on_start`].
     pub fn assume_crash_stop(&mut self, algorithm: &str) {
-        self.choose_random(crate::crash_stop::key(algorithm), Vec::new());
+        self.choose_random(Declaration::CrashStop(algorithm).key(), Vec::new());
+    }
+
+    /// Declares that the layer with this name is incorrect on weaker links than `links`, so that a node
+    /// [refuses those](crate::link_model). Call it in [`Layer::on_start`].
+    pub fn assume_links(&mut self, algorithm: &str, links: Links) {
+        self.choose_random(Declaration::AssumesLinks(algorithm, links).key(), Vec::new());
+    }
+
+    /// Declares that the layer implements links with the properties of the links below it, and those of `added`. A
+    /// layer that only preserves them adds [`Links::FAIR_LOSS`]. Call it in [`Layer::on_start`].
+    pub fn provide_links(&mut self, added: Links) {
+        self.choose_random(Declaration::ProvidesLinks(added).key(), Vec::new());
     }
 
     /// Sets or resets a timer. Timer names are local to the layer, so the module below may use the same name.

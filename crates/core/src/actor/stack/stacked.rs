@@ -4,6 +4,7 @@ use super::inner::handle_part;
 use super::misuse::{own_indication, refuse};
 use super::outputs::Output;
 use super::{Layer, Outputs, Part, Saved, State};
+use crate::declaration::{BELOW, LAYER};
 use crate::event::{Emit, Event, Module};
 use crate::size;
 use crate::step::{Misuse, SELF_MESSAGES_MAX, events_allowed};
@@ -180,7 +181,7 @@ impl<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::Indicati
                 Output::SetTimer(timer, duration) => self.out.set_timer(Part::Layer(timer), duration),
                 Output::CancelTimer(timer) => self.out.cancel_timer(Part::Layer(timer)),
                 Output::Choose(key, values) => {
-                    self.out.choose_random(format!("layer: {key}"), values.into_iter().map(Part::Layer).collect());
+                    self.out.choose_random(format!("{LAYER}{key}"), values.into_iter().map(Part::Layer).collect());
                 }
             }
         }
@@ -203,7 +204,7 @@ impl<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::Indicati
                 Command::SetTimer(timer, duration) => self.out.set_timer(Part::Below(timer), duration),
                 Command::CancelTimer(timer) => self.out.cancel_timer(Part::Below(timer)),
                 Command::ChooseRandom(key, values) => {
-                    self.out.choose_random(format!("below: {key}"), values.into_iter().map(Part::Below).collect());
+                    self.out.choose_random(format!("{BELOW}{key}"), values.into_iter().map(Part::Below).collect());
                 }
             }
         }
