@@ -36,6 +36,7 @@
 
 use crate::broadcast::{Broadcast, Deliver};
 use crate::event::{Data, Emit, Event, processes};
+use crate::link_model::{self, Links};
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
@@ -68,7 +69,9 @@ impl<P: Data> Actor for BestEffort<P> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) {}
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) {
+        link_model::assume("best_effort", Links::PERFECT, out);
+    }
 
     fn on_msg(&self, id: Id, _state: &mut Cow<()>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
         match event {

@@ -47,6 +47,7 @@ use crate::broadcast::{self, Broadcast, Deliver};
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event, loopback, processes};
 use crate::in_order::InOrder;
+use crate::link_model::{self, Links};
 use crate::quorum::{Byzantine, ProcessSet, Quorums};
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
@@ -140,6 +141,7 @@ impl<P: Data> Actor for Bracha<P> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<P> {
         crash_stop::assume("bracha", out);
+        link_model::assume("bracha", Links::LOSSLESS, out);
         State { broadcasts: 0, pending: BTreeMap::new(), complete: vec![InOrder::default(); self.quorums.processes()] }
     }
 

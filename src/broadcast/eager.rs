@@ -40,6 +40,7 @@
 use crate::broadcast::{Broadcast, Deliver, Message};
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event, others};
+use crate::link_model::{self, Links};
 use crate::received::Received;
 use crate::rename::Rename;
 use stateright::actor::{Actor, Id, Out};
@@ -81,6 +82,7 @@ impl<P: Data> Actor for Eager<P> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State {
         crash_stop::assume("eager", out);
+        link_model::assume("eager", Links::LOSSLESS, out);
         State::default()
     }
 

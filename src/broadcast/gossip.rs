@@ -41,6 +41,7 @@
 use crate::broadcast::{Broadcast, Deliver, Message};
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event, others};
+use crate::link_model::{self, Links};
 use crate::received::Received;
 use crate::rename::Rename;
 use stateright::actor::{Actor, Id, Out};
@@ -96,6 +97,7 @@ impl<P: Data> Actor for Gossip<P> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<P> {
         crash_stop::assume("gossip", out);
+        link_model::assume("gossip", Links::LOSSLESS, out);
         State { broadcast: 0, delivered: BTreeMap::new(), telling: BTreeMap::new() }
     }
 

@@ -43,6 +43,7 @@
 use crate::broadcast::{Broadcast, Deliver};
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event, others};
+use crate::link_model::{self, Links};
 use crate::time::lamport::{Timestamp, receive, tick};
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
@@ -115,6 +116,7 @@ impl<P: Data> Actor for LamportBroadcast<P> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<P> {
         crash_stop::assume("lamport_broadcast", out);
+        link_model::assume("lamport_broadcast", Links::FIFO, out);
         State { clock: 0, heard: vec![0; self.processes], waiting: BTreeMap::new() }
     }
 

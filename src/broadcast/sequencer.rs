@@ -51,6 +51,7 @@ use crate::broadcast::{Broadcast, Deliver};
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event, processes};
 use crate::in_order::InOrder;
+use crate::link_model::{self, Links};
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
@@ -132,6 +133,7 @@ impl<P: Data> Actor for Sequencer<P> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<P> {
         crash_stop::assume("sequencer", out);
+        link_model::assume("sequencer", Links::FIFO, out);
         State { numbered: 0, received: InOrder::default() }
     }
 

@@ -47,6 +47,7 @@
 use crate::broadcast::{Broadcast, Deliver, Message};
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event, others};
+use crate::link_model::{self, Links};
 use crate::quorum::{Majority, ProcessSet, Quorums};
 use crate::received::Received;
 use crate::rename::Rename;
@@ -91,6 +92,7 @@ impl<P: Data, Q: Quorums> Actor for Uniform<P, Q> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<P> {
         crash_stop::assume("uniform", out);
+        link_model::assume("uniform", Links::LOSSLESS, out);
         State { broadcast: 0, pending: BTreeMap::new(), delivered: BTreeMap::new() }
     }
 

@@ -50,6 +50,7 @@
 use crate::commit::{Decision, Indication, Request, Transaction, Vote, Voter};
 use crate::detector;
 use crate::link::{Deliver, Send};
+use crate::link_model::Links;
 use crate::quorum::ProcessSet;
 use crate::stack::{Either, Layer, Outputs};
 use serde::{Deserialize, Serialize};
@@ -132,6 +133,7 @@ impl Layer for ThreePhase {
 
     fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State {
         out.assume_crash_stop("three_phase");
+        out.assume_links("three_phase", Links::PERFECT);
         State::default()
     }
 

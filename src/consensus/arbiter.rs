@@ -32,6 +32,7 @@
 use crate::consensus::{Decide, Propose};
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event, others};
+use crate::link_model::{self, Links};
 use crate::stack::Instance;
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
@@ -63,6 +64,7 @@ impl<V: Data> Actor for Arbiter<V> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> bool {
         crash_stop::assume("arbiter", out);
+        link_model::assume("arbiter", Links::LOSSLESS, out);
         false
     }
 

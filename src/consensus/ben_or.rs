@@ -46,6 +46,7 @@
 use crate::consensus::{Decide, Propose};
 use crate::crash_stop;
 use crate::event::{Emit, Event, loopback, others};
+use crate::link_model::{self, Links};
 use crate::quorum::majority;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
@@ -95,6 +96,7 @@ impl Actor for BenOr {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> Option<State> {
         crash_stop::assume("ben_or", out);
+        link_model::assume("ben_or", Links::PERFECT, out);
         Some(State::default())
     }
 

@@ -43,6 +43,7 @@ use crate::detector::{Indication, Request};
 use crate::election::Leads;
 use crate::event::processes;
 use crate::link::{Deliver, Send};
+use crate::link_model::Links;
 use crate::quorum::ProcessSet;
 use crate::stack::{Either, Layer, Outputs};
 use serde::{Deserialize, Serialize};
@@ -117,6 +118,7 @@ impl Layer for Ring {
 
     fn on_start(&self, me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State {
         out.assume_crash_stop("ring");
+        out.assume_links("ring", Links::PERFECT);
         let state = State::default();
         if me == Id::from(0) {
             self.begin_election(me, &state, out);

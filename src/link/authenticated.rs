@@ -45,6 +45,7 @@
 
 use crate::event::Data;
 use crate::link::{Deliver, Send};
+use crate::link_model::Links;
 use crate::stack::{Layer, Outputs};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
@@ -96,7 +97,9 @@ impl<M: Data, K: Keys<M>> Layer for AuthenticatedLinks<M, K> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) {}
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) {
+        out.provide_links(Links::FAIR_LOSS);
+    }
 
     fn on_request(&self, me: Id, _state: &mut (), Send { to, message }: Send<M>, out: &mut Outputs<Self>) {
         let code = self.keys.authenticate(me, to, &message);

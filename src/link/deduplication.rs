@@ -39,6 +39,7 @@
 
 use crate::event::Data;
 use crate::link::{Deliver, Send};
+use crate::link_model::Links;
 use crate::received::Received;
 use crate::stack::{Layer, Outputs};
 use serde::{Deserialize, Serialize};
@@ -111,6 +112,7 @@ impl<M: Data> Layer for Deduplication<M> {
 
     fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State {
         out.assume_crash_stop("deduplication");
+        out.provide_links(Links::NO_DUPLICATES);
         State::default()
     }
 

@@ -50,6 +50,7 @@ use crate::event::{Data, Emit, Event};
 use crate::in_order::InOrder;
 use crate::link::perfect::{self, Frame, Outgoing, PerfectLinks, Retransmit};
 use crate::link::{Deliver, Send};
+use crate::link_model::{self, Links};
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
@@ -104,6 +105,7 @@ impl<M: Data> Actor for FifoLinks<M> {
     type Random = ();
 
     fn on_start(&self, id: Id, storage: &Option<u64>, out: &mut Out<Self>) -> State<M> {
+        link_model::provide(Links::FIFO, out);
         let mut commands = Out::new();
         let perfect::State { incarnation, outgoing, .. } = self.links.on_start(id, storage, &mut commands);
         out.append(&mut commands);

@@ -44,6 +44,7 @@
 
 use crate::event::{Data, others};
 use crate::link::{Deliver, Send};
+use crate::link_model::Links;
 use crate::register::{Access, Accessed, Request, found};
 use crate::stack::{Keyed, Layer, Outputs};
 use stateright::actor::Id;
@@ -89,6 +90,7 @@ impl<M: Data> Layer for Mailboxes<M> {
 
     fn on_start(&self, me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State<M> {
         out.assume_crash_stop("mailbox");
+        out.provide_links(Links::FIFO);
         others(self.processes, me).for_each(|from| out.set_timer(from, self.interval..self.interval));
         let delivered = others(self.processes, me).map(|from| (from, 0)).collect();
         State { sent: BTreeMap::new(), writing: BTreeMap::new(), delivered }

@@ -42,6 +42,7 @@
 
 use crate::event::{Data, Emit, Event};
 use crate::link::{Deliver, Send};
+use crate::link_model::{self, Links};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::marker::PhantomData;
@@ -100,7 +101,9 @@ impl<M: Data> Actor for StubbornLinks<M> {
     type Timer = Send<M>;
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) {}
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) {
+        link_model::provide(Links::LOSSLESS, out);
+    }
 
     fn on_msg(&self, id: Id, _state: &mut Cow<()>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
         match event {

@@ -41,6 +41,7 @@
 
 use crate::crash_stop;
 use crate::event::{Emit, Event, loopback};
+use crate::link_model::{self, Links};
 use crate::mutex::{Indication, LockClient, Request};
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
@@ -125,6 +126,7 @@ impl Actor for Central {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State {
         crash_stop::assume("central", out);
+        link_model::assume("central", Links::PERFECT, out);
         State::default()
     }
 

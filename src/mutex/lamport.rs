@@ -46,6 +46,7 @@
 
 use crate::crash_stop;
 use crate::event::{Emit, Event, others};
+use crate::link_model::{self, Links};
 use crate::mutex::{Indication, LockClient, Request};
 use crate::time::lamport::{Timestamp, tick};
 use serde::{Deserialize, Serialize};
@@ -103,6 +104,7 @@ impl Actor for Lamport {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State {
         crash_stop::assume("lamport", out);
+        link_model::assume("lamport", Links::FIFO, out);
         State::default()
     }
 

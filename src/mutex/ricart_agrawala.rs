@@ -45,6 +45,7 @@
 
 use crate::crash_stop;
 use crate::event::{Emit, Event, others};
+use crate::link_model::{self, Links};
 use crate::mutex::{Indication, LockClient, Place, Request};
 use crate::time::lamport::{Timestamp, tick};
 use serde::{Deserialize, Serialize};
@@ -102,6 +103,7 @@ impl Actor for RicartAgrawala {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State {
         crash_stop::assume("ricart_agrawala", out);
+        link_model::assume("ricart_agrawala", Links::PERFECT, out);
         State::default()
     }
 

@@ -45,6 +45,7 @@
 
 use crate::crash_stop;
 use crate::event::{Emit, Event, processes};
+use crate::link_model::{self, Links};
 use crate::mutex::{Indication, LockClient, Place, Request};
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
@@ -127,6 +128,7 @@ impl Actor for Token {
 
     fn on_start(&self, id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State {
         crash_stop::assume("token", out);
+        link_model::assume("token", Links::PERFECT, out);
         let count = self.ring.len();
         assert!(self.ring.contains(&id), "process {} is outside the ring of {count} processes", usize::from(id));
         let mut state = State { visitor: LockClient::default(), token: None };

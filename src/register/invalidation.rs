@@ -38,6 +38,7 @@
 
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
+use crate::link_model::{self, Links};
 use crate::register::{Indication, Request};
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
@@ -96,6 +97,7 @@ impl<V: Data> Actor for Invalidation<V> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<V> {
         crash_stop::assume("invalidation", out);
+        link_model::assume("invalidation", Links::FIFO, out);
         State {
             copy: None,
             value: None,

@@ -38,6 +38,7 @@
 
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event, processes};
+use crate::link_model::{self, Links};
 use crate::quorum::{ProcessSet, Quorums};
 use crate::register::abd::{Timestamp, Version, timestamp};
 use crate::register::{Indication, Request};
@@ -103,6 +104,7 @@ impl<V: Data, Q: Quorums> Actor for QuorumLocking<V, Q> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<V> {
         crash_stop::assume("quorum_locking", out);
+        link_model::assume("quorum_locking", Links::PERFECT, out);
         State { version: None, queue: VecDeque::new(), operation: None }
     }
 

@@ -37,6 +37,7 @@
 use crate::detector;
 use crate::event::{Data, processes};
 use crate::link::{Deliver, Send};
+use crate::link_model::Links;
 use crate::quorum::ProcessSet;
 use crate::register::{Indication, Request};
 use crate::stack::{Either, Layer, Outputs};
@@ -99,6 +100,7 @@ impl<V: Data> Layer for ReadOne<V> {
 
     fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State<V> {
         out.assume_crash_stop("read_one");
+        out.assume_links("read_one", Links::PERFECT);
         State { value: None, correct: ProcessSet::all(self.processes), writing: None }
     }
 

@@ -44,6 +44,7 @@
 
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
+use crate::link_model::{self, Links};
 use crate::quorum::ProcessSet;
 use crate::register::Request;
 use crate::shared_memory::{Access, Accessed};
@@ -170,6 +171,7 @@ impl<K: Data, V: Data> Actor for Dsm<K, V> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<K, V> {
         crash_stop::assume("dsm", out);
+        link_model::assume("dsm", Links::PERFECT, out);
         let (version, variables, accesses, faults) = Default::default();
         State {
             page: Page { version, variables },

@@ -41,6 +41,7 @@
 
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event, others};
+use crate::link_model::{self, Links};
 use crate::shared_memory::multiple_writer::{Diff, Process, Task, Waiter, batches};
 use crate::shared_memory::release::{Config, Lock, Request, Response};
 use serde::{Deserialize, Serialize};
@@ -97,6 +98,7 @@ impl<V: Data> Actor for EagerRelease<V> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<V> {
         crash_stop::assume("eager_release", out);
+        link_model::assume("eager_release", Links::PERFECT, out);
         State { process: Process::default(), awaited: 0 }
     }
 

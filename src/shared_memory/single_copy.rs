@@ -34,6 +34,7 @@
 
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
+use crate::link_model::{self, Links};
 use crate::register::{Indication, Request};
 use crate::shared_memory::{Access, Accessed};
 use crate::stack::Keyed;
@@ -112,6 +113,7 @@ impl<S: Data, R: Data, I: Data> Actor for SingleCopy<S, R, I> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> S {
         crash_stop::assume("single_copy", out);
+        link_model::assume("single_copy", Links::PERFECT, out);
         self.first.clone()
     }
 

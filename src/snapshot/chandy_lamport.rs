@@ -40,6 +40,7 @@
 
 use crate::event::{Data, Event, Module, others};
 use crate::link::{Deliver, Send};
+use crate::link_model::Links;
 use crate::quorum::ProcessSet;
 use crate::rename::Rename;
 use crate::snapshot::{Indication, Request, Snapshot};
@@ -132,6 +133,7 @@ impl<A: Module> Layer for ChandyLamport<A> {
 
     fn on_start(&self, me: Id, stored: Option<&A::Storage>, out: &mut Outputs<Self>) -> Self::State {
         out.assume_crash_stop("chandy_lamport");
+        out.assume_links("chandy_lamport", Links::FIFO);
         let mut commands = Out::new();
         let actor = self.actor.on_start(me, &stored.cloned(), &mut commands);
         pass_on(me, commands, out);

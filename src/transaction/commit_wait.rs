@@ -50,6 +50,7 @@
 
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
+use crate::link_model::{self, Links};
 use crate::stack::Either;
 use crate::time::clock::Reading;
 use crate::transaction::versions::Versions;
@@ -125,6 +126,7 @@ impl<K: Data, V: Data> Actor for CommitWait<K, V> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<K, V> {
         crash_stop::assume("commit_wait", out);
+        link_model::assume("commit_wait", Links::PERFECT, out);
         let (earliest, latest, keys, closed, held, open) = Default::default();
         State { earliest, latest, keys, closed, held, open }
     }

@@ -161,7 +161,9 @@ impl<'a> Finder<'a> {
             Expr::Binary(binary) => is_assignment(&binary.op),
             _ => false,
         };
-        if does && !self.text(expression).contains("crash_stop") {
+        // The checker ignores what an actor declares to a node.
+        let declarations = ["crash_stop", "link_model::", "assume_links", "provide_links", ".declare", "Declaration::"];
+        if does && !declarations.iter().any(|call| self.text(expression).contains(call)) {
             let change = format!("leave out {}", one_line(self.text(expression)));
             self.add(expression, Shape::Statement, String::new(), change);
         }

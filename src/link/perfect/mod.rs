@@ -62,6 +62,7 @@
 
 use crate::event::{Data, Emit, Event};
 use crate::link::{Deliver, Send};
+use crate::link_model::{self, Links};
 use incoming::Arrival;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
@@ -194,6 +195,7 @@ impl<M: Data> Actor for PerfectLinks<M> {
     type Random = ();
 
     fn on_start(&self, _id: Id, storage: &Option<u64>, out: &mut Out<Self>) -> State<M> {
+        link_model::provide(Links::PERFECT, out);
         // Durable before any message is sent, so that no other incarnation ever sends under this number.
         let incarnation = storage.map_or(0, |last| last + 1);
         out.save(incarnation);

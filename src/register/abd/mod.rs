@@ -84,6 +84,7 @@ pub use stubborn::Stubborn;
 pub use version::{Timestamp, Version, timestamp};
 
 use crate::event::{Data, Emit, Event, loopback, processes};
+use crate::link_model::{self, Links};
 use crate::quorum::{ProcessSet, Quorums};
 use crate::register::{Indication, Refusal, Request};
 use crate::rename::Rename;
@@ -212,6 +213,7 @@ impl<V: Data, Q: Quorums> Actor for Abd<V, Q> {
     type Random = ();
 
     fn on_start(&self, _id: Id, storage: &Option<Replica<V>>, out: &mut Out<Self>) -> State<V> {
+        link_model::assume("abd", Links::LOSSLESS, out);
         let mut replica = storage.clone().unwrap_or_default();
         replica.incarnation += 1;
         out.save(replica.clone());

@@ -4,6 +4,7 @@ use super::{Body, Call, Member, Message, MessageOf, Replica, Scheme};
 use crate::consensus::replicated_log::{StateMachine, Turn};
 use crate::event::processes;
 use crate::link::{Deliver, Send};
+use crate::link_model::Links;
 use crate::replication::view::{BadView, Indication, Request, View};
 use crate::stack::{Layer, Outputs};
 use stateright::actor::Id;
@@ -82,6 +83,7 @@ impl<M: StateMachine, S: Scheme<M>> Layer for InViews<M, S> {
     fn on_start(&self, me: Id, stored: Option<&(u64, View)>, out: &mut Outputs<Self>) -> State<M, S> {
         let (incarnation, view) = stored.map_or((u64::MIN, &self.first), |(last, view)| (last + 1, view));
         out.save((incarnation, view.clone()));
+        out.assume_links(S::NAME, Links::FIFO);
         let (phase, replica) = match stored.is_none() && view.members.contains(&me) {
             true => (
                 Phase::Serving(S::first(me, view)),

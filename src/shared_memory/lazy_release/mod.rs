@@ -52,6 +52,7 @@ mod tests;
 pub use log::{Entry, Log};
 
 use crate::event::{Data, Emit, Event, others};
+use crate::link_model::{self, Links};
 use crate::shared_memory::multiple_writer::{Process, Task, Waiter, batches};
 use crate::shared_memory::release::{Config, Lock, Request, Response};
 use crate::time::vector::VectorClock;
@@ -135,6 +136,7 @@ impl<V: Data> Actor for LazyRelease<V> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<V> {
         crash_stop::assume("lazy_release", out);
+        link_model::assume("lazy_release", Links::PERFECT, out);
         State { process: Process::default(), log: Log::default(), collected: 0, awaited: 0, new_bytes: 0 }
     }
 

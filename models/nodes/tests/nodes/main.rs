@@ -26,6 +26,7 @@ use run::{Fault, Phase, Settings};
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
+use synod::link_model;
 use synod::runtime::replay::Records;
 use synod_models::share;
 use synod_nodes::problem::{Crdt, Problem};
@@ -55,6 +56,7 @@ fn main() {
     let mut trials = vec![
         Trial::test("every_algorithm_has_a_run", every_algorithm_has_a_run),
         Trial::test("runs_have_the_faults_of_the_headers", runs_have_the_faults_of_the_headers),
+        Trial::test("algorithms_declare_the_links_of_their_rows", algorithms_declare_the_links_of_their_rows),
         Trial::test("soak_runs_reject_promises_that_are_not_kept", soak_runs_reject_promises_that_are_not_kept),
         Trial::test("a_seed_reproduces_its_soak_run", a_seed_reproduces_its_soak_run),
     ];
@@ -205,4 +207,23 @@ fn replay(row: Deployment, directory: &Path) -> Result<(), String> {
         Verdict::NotJudged(_) if has_no_spec => Ok(()),
         Verdict::NotJudged(why) | Verdict::Impossible(why) => Err(format!("the spec has not allowed the run: {why}")),
     }
+}
+
+/// A node must refuse each actor on weaker links than those of its row, and accept it on those.
+fn algorithms_declare_the_links_of_their_rows() -> Result<(), Failed> {
+    // The detector takes back a suspicion that a loss has caused, and the generals' problem is about lossy links.
+    const TOLERANT: [&str; 3] = ["eventually_perfect", "monarch", "two_generals"];
+    for row in deployments() {
+        let actor = (row.actor)(5, 0);
+        let suffices = |network| link_model::missing_in(&actor, 0.into(), network).is_none();
+        let needed = [
+            (link_model::Links::FAIR_LOSS, Links::Transport),
+            (link_model::Links::PERFECT, Links::Perfect),
+            (link_model::Links::FIFO, Links::Ordered),
+        ];
+        let needed = needed.into_iter().find_map(|(network, links)| suffices(network).then_some(links));
+        let expected = if TOLERANT.contains(&row.algorithm) { Links::Transport } else { row.links };
+        assert_eq!(needed, Some(expected), "{}", row.source);
+    }
+    Ok(())
 }
