@@ -19,6 +19,7 @@ impl<A: Replicable, L: Log<A>> Actor for Group<A, L> {
     fn on_start(&self, id: Id, storage: &Option<Self::Storage>, out: &mut Out<Self>) -> Self::State {
         let (own, given) = (usize::from(self.node), usize::from(id));
         assert!(own == given, "the actor of node {own} was started as node {given}: create it for that node");
+        self.declare(out);
         State(match (&self.log, storage.clone()) {
             (Some(log), None) => Node::Replica(Server::start(self, log, None, out)),
             (Some(log), Some(Storage::Log(saved))) => Node::Replica(Server::start(self, log, Some(saved), out)),

@@ -8,7 +8,8 @@ use std::sync::Arc;
 /// Assigns nodes to logical processes. Both are numbered consecutively from 0, in the order in which they are added.
 ///
 /// A replicated actor sees only the IDs of logical processes. A `System` and a transport see only those of nodes. All
-/// nodes must use the same layout, in every incarnation.
+/// nodes must use the same layout, in every incarnation, except that processes may be appended. A node's directory
+/// refuses a layout that gives a process other nodes, and so do its peers.
 ///
 /// ```
 /// use synod::replication::group::Layout;
@@ -106,6 +107,16 @@ impl Layout {
     /// Returns `true` if `process` runs on a group.
     pub fn is_replicated(&self, process: Id) -> bool {
         self.members(process).is_some_and(|members| members.is_replicated)
+    }
+
+    /// Describes the nodes of a process. Nodes store and compare this text, so it must never change.
+    pub(super) fn describe(&self, process: Id) -> String {
+        let Members { nodes, voters, is_replicated } = &self.processes[usize::from(process)];
+        if *is_replicated {
+            format!("a group of nodes {} to {} with {voters} voting", nodes.start, nodes.end - 1)
+        } else {
+            format!("the single node {}", nodes.start)
+        }
     }
 
     fn members(&self, process: Id) -> Option<&Members> {

@@ -30,7 +30,8 @@
 //!   not tolerate that, wrap it in [`linked`](crate::stack::linked): the state of its links is then replicated too.
 //!
 //! **Model**: that of the log. Replicas are crash-recovery processes with stable storage, and a group of 2f+1 voters
-//! tolerates f failures. The layout never changes. An input on which the actor panics stops every replica.
+//! tolerates f failures. The nodes of a process never change, and nodes with directories check that. An input on
+//! which the actor panics stops every replica.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
@@ -48,6 +49,7 @@
 
 #![doc(alias("replicated state machine", "Paxos group", "Raft group", "replicated actor"))]
 
+mod declarations;
 mod dispatch;
 mod interface;
 mod layout;
