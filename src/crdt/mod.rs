@@ -117,6 +117,13 @@ pub enum Refusal {
     /// The edit would replace initial content that the value which its caller has read lacks. That value comes from
     /// another replica or cluster.
     Unread,
+    /// The edit would make the value, or one of its entries, too large for [state-based](state_based) replication.
+    TooLarge {
+        /// The resulting size in bytes, as estimated by [`size::of`](crate::size::of).
+        size: u64,
+        /// The largest size that an edit may produce.
+        limit: u64,
+    },
 }
 
 impl fmt::Display for Refusal {
@@ -125,6 +132,11 @@ impl fmt::Display for Refusal {
             Refusal::BeyondTheEnd(length) => write!(f, "the edit is out of bounds: the length is {length}"),
             Refusal::Overflow => write!(f, "the edit would overflow a counter"),
             Refusal::Log(error) => error.fmt(f),
+            Refusal::TooLarge { size, limit } => write!(
+                f,
+                "the edit would leave {size} bytes to send in one message, but the limit is {limit}; remove data, or \
+                 raise StateBased::message_limit and the transport's frame_limit"
+            ),
             Refusal::Unread => {
                 write!(f, "the edit would replace an initial value that was not read; read this replica")
             }

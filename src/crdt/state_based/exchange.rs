@@ -4,6 +4,7 @@ use super::snapshot::{Pull, Query, Reply, Snapshot};
 use super::{StateBased, publish};
 use crate::crdt::{Indication, MergeableMap, Request, Versioned};
 use crate::event::{Emit, Event, others};
+use crate::size;
 use crate::stack::inner;
 use crate::time::vector::VectorClock;
 use serde::{Deserialize, Serialize};
@@ -34,18 +35,17 @@ impl<T: MergeableMap> StateBased<T> {
     /// A process rebuilds its tree at each start. The snapshot that it offers each peer shares the unchanged entries
     /// with the map. The fetched entries are held in memory and written in one save, and a restart repeats an
     /// unfinished exchange. The 64-bit digests do not protect against entries that are chosen to collide.
-    ///
-    /// Each entry must fit into one message of the transport. An edit that exceeds that is not rejected.
     pub fn merkle(self) -> MerkleExchange<T> {
-        MerkleExchange { merged: self, message_bytes: 1 << 20 }
+        MerkleExchange { merged: self, message_bytes: 0 }.max_message_bytes(1 << 20)
     }
 }
 
 impl<T> MerkleExchange<T> {
     /// Ends a message with the entry that exceeds `bytes`, as estimated by [`size::of`](crate::size::of). The default
-    /// is 1 MiB.
+    /// is 1 MiB. At most an eighth of the [message limit](StateBased::message_limit) counts, to leave room for that
+    /// entry.
     pub fn max_message_bytes(self, bytes: u64) -> Self {
-        MerkleExchange { message_bytes: bytes, ..self }
+        MerkleExchange { message_bytes: bytes.min(self.merged.message_limit / 8), ..self }
     }
 }
 
@@ -103,8 +103,10 @@ impl<T: MergeableMap> Actor for MerkleExchange<T> {
         let ExchangeState { current, offers, pulls } = state.to_mut();
         match event {
             Event::Request(request) => {
-                let serve =
-                    |copy: &mut Cow<_>, out: &mut _| self.merged.on_msg(id, copy, from, Event::Request(request), out);
+                let serve = |copy: &mut Cow<_>, out: &mut _| match request {
+                    Request::Edit { number, edit } => self.merged.edit(id, copy, number, edit, largest_difference, out),
+                    Request::Read { .. } => self.merged.on_msg(id, copy, from, Event::Request(request), out),
+                };
                 Self::forward(id, current.update(|copy| inner::handle(copy, serve)), out);
             }
             Event::Wire(ExchangeMessage::Offer(_, version)) if version.at_most(&current.copy.version) => {
@@ -164,4 +166,10 @@ impl<T: MergeableMap> MerkleExchange<T> {
     fn forward(id: Id, commands: Out<StateBased<T>>, out: &mut Out<Self>) {
         inner::forward(id, commands, out, |_| unreachable!("only the timer sends whole states"), identity);
     }
+}
+
+/// Returns the size of the largest entry of `map` that differs in `other`.
+fn largest_difference<T: MergeableMap>(map: &T, other: &T) -> u64 {
+    let entries = map.differing_keys(other).filter_map(|key| Some((key, map.entries().get(key)?)));
+    entries.map(|entry| size::of(&entry)).max().unwrap_or(0)
 }

@@ -29,11 +29,14 @@
 //! **Cost** among n processes: each sends n-1 messages per interval. Each message carries the whole state, which must
 //! fit into one transport message. With [`StateBased::probing`] the messages are small, and the state goes only to a
 //! peer that has answered and lacks an edit. With [`StateBased::merkle`] a map sends only the entries that differ,
-//! after about log₁₆ k round trips for k keys. A store of changes writes only what an edit or a merge has changed. For
-//! large values, use a [`Replica`](super::Replica).
+//! after about log₁₆ k round trips for k keys. A store of changes writes only what an edit or a merge has changed. An
+//! edit takes time linear in the state, which it measures, except with `merkle`. For large values,
+//! use a [`Replica`](super::Replica).
 //!
 //! **Deviations.** The source sends a state once, after its edit. If the last such message is lost, the replicas never
 //! converge.
+//!
+//! **Bad input**: an edit is refused if its result might not [fit into a message](StateBased::message_limit).
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
 //! the indications to `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing.
@@ -49,8 +52,10 @@ mod snapshot;
 pub use exchange::{ExchangeMessage, ExchangeState, MerkleExchange};
 pub use snapshot::{Query, Reply};
 
-use crate::crdt::{Indication, Mergeable, Request, Versioned};
+use crate::crdt::{Indication, Mergeable, Refusal, Request, Versioned};
+use crate::declaration::Declaration;
 use crate::event::{Emit, Event, others};
+use crate::size;
 use crate::stack::inner;
 use crate::time::vector::VectorClock;
 use serde::{Deserialize, Serialize};
@@ -59,19 +64,34 @@ use std::borrow::Cow;
 use std::convert::identity;
 use std::time::Duration;
 
+/// The default for [`StateBased::message_limit`]: 1 GiB, as for the TCP transport.
+pub const MESSAGE_LIMIT: u64 = 1 << 30;
+
 /// A process that holds a state-based replica of a value `T`.
 #[derive(Clone, Debug)]
 pub struct StateBased<T> {
     processes: usize,
     first: T,
     interval: Duration,
+    message_limit: u64,
 }
 
 impl<T> StateBased<T> {
     /// Creates one process in a cluster of size `processes`. It sends its state to its peers every `interval`. All
     /// processes must start from the same value, `first`.
     pub fn new(processes: usize, first: T, interval: Duration) -> Self {
-        StateBased { processes, first, interval }
+        StateBased { processes, first, interval, message_limit: MESSAGE_LIMIT }
+    }
+
+    /// Sets the size of the largest message that the transport carries. The default is [`MESSAGE_LIMIT`]. A node does
+    /// not start if its transport has a lower limit.
+    ///
+    /// All n processes may grow the value at once, and their merged value must still be sent. So each gets an n-th of
+    /// half the limit; the other half is a reserve for the encoding. An edit that leaves a larger value, as
+    /// [`size::of`] estimates it, gets [`Refusal::TooLarge`] unless it shrinks the value. With
+    /// [`merkle`](Self::merkle), this applies to the entry that the edit changes.
+    pub fn message_limit(self, bytes: u64) -> Self {
+        StateBased { message_limit: bytes, ..self }
     }
 
     /// Returns a variant that asks a peer for its version before sending the state. Use it for states above a few kB.
@@ -90,6 +110,7 @@ impl<T: Mergeable> Actor for StateBased<T> {
     type Random = ();
 
     fn on_start(&self, id: Id, storage: &Option<Versioned<T>>, out: &mut Out<Self>) -> Versioned<T> {
+        Declaration::MessageLimit("StateBased::message_limit", self.message_limit).send(out);
         let mut copy = Versioned::new(self.first.clone());
         if let Some(saved) = storage {
             let changes = copy.merge(saved);
@@ -102,13 +123,9 @@ impl<T: Mergeable> Actor for StateBased<T> {
     fn on_msg(&self, id: Id, copy: &mut Cow<Versioned<T>>, _from: Id, event: Self::Msg, out: &mut Out<Self>) {
         match event {
             Event::Request(Request::Read { number }) => out.indicate(id, Indication::Value(number, copy.value.clone())),
-            Event::Request(Request::Edit { number, edit }) => match copy.to_mut().edit(id, edit) {
-                Ok((_, changes)) => {
-                    publish(id, copy, changes, out);
-                    out.indicate(id, Indication::Edited(number));
-                }
-                Err(refusal) => out.indicate(id, Indication::Refused(number, refusal)),
-            },
+            Event::Request(Request::Edit { number, edit }) => {
+                self.edit(id, copy, number, edit, |value, _| size::of(value), out);
+            }
             Event::Wire(other) if !other.version.at_most(&copy.version) => {
                 let changes = copy.to_mut().merge(&other);
                 publish(id, copy, changes, out);
@@ -126,6 +143,35 @@ impl<T: Mergeable> Actor for StateBased<T> {
 
     fn name(&self) -> String {
         "Merged states".to_string()
+    }
+}
+
+impl<T: Mergeable> StateBased<T> {
+    /// Applies an edit, unless its result is too large. `bytes` measures what must fit into one message to bring its
+    /// first argument to a peer that has the second.
+    fn edit(
+        &self,
+        id: Id,
+        copy: &mut Cow<Versioned<T>>,
+        number: u64,
+        edit: T::Edit,
+        bytes: fn(&T, &T) -> u64,
+        out: &mut Out<Self>,
+    ) {
+        let mut edited = Versioned::clone(copy);
+        let changes = match edited.edit(id, edit) {
+            Ok((_, changes)) => changes,
+            Err(refusal) => return out.indicate(id, Indication::Refused(number, refusal)),
+        };
+        let size = bytes(&edited.value, &copy.value);
+        let limit = self.message_limit / 2 / self.processes.max(1) as u64;
+        // Merges can exceed the share of one process, and it must then still be able to remove data.
+        if size > limit && size >= bytes(&copy.value, &edited.value) {
+            return out.indicate(id, Indication::Refused(number, Refusal::TooLarge { size, limit }));
+        }
+        *copy = Cow::Owned(edited);
+        publish(id, copy, changes, out);
+        out.indicate(id, Indication::Edited(number));
     }
 }
 
@@ -210,7 +256,8 @@ impl<T: Mergeable> Actor for Probing<T> {
 mod tests {
     use super::*;
     use crate::by_hand::{Cluster, Process};
-    use crate::crdt::{Refusal, Splice, text::Text};
+    use crate::crdt::{Put, Splice, multi_value::MultiValue, text::Text};
+    use crate::event::Module;
     use crate::step::Input;
 
     #[test]
@@ -221,6 +268,49 @@ mod tests {
         assert_eq!(process.request(Request::Read { number: 2 }).indications, [Indication::Value(2, Text::from("a"))]);
         assert!(process.receive(1, process.state.clone()).is_empty());
         assert_eq!((process.step(Input::Timeout(())).sent, process.storage), (vec![], None));
+    }
+
+    type Map = MultiValue<u8, String>;
+    type Answer = Indication<Map, (u8, Vec<String>)>;
+
+    /// Returns a process of two, each of which has a share of 1,000 bytes.
+    fn limited() -> StateBased<Map> {
+        StateBased::new(2, Map::default(), Duration::ZERO).message_limit(4_000)
+    }
+
+    /// Writes values of these lengths, and returns which are accepted. A refused write must have no effect.
+    fn accepted<A, const N: usize>(actor: A, writes: [(u8, usize); N]) -> [bool; N]
+    where
+        A: Module<Request = Request<Put<u8, String>>, Indication = Answer>,
+    {
+        let mut process = Process::new(actor, 0, 2);
+        writes.map(|(key, length)| {
+            let before = process.state.clone();
+            let edit = Put { key, value: Some("x".repeat(length)) };
+            let effects = process.request(Request::Edit { number: 1, edit });
+            let [Indication::Refused(1, Refusal::TooLarge { size, limit: 1_000 })] = effects.indications[..] else {
+                assert_eq!(effects.indications.last(), Some(&Indication::Edited(1)));
+                return true;
+            };
+            assert!(size > 1_000 && effects.saved.is_none() && process.state == before);
+            false
+        })
+    }
+
+    #[test]
+    fn an_edit_is_refused_if_its_message_would_be_too_large() {
+        let writes = [(0, 1_000), (0, 600), (1, 600), (1, 200)];
+        assert_eq!(accepted(limited(), writes), [false, true, false, true]);
+        assert_eq!(accepted(limited().probing(), writes), [false, true, false, true]);
+        assert_eq!(accepted(limited().merkle(), writes), [false, true, true, true]);
+    }
+
+    #[test]
+    fn a_value_above_the_limit_can_only_shrink() {
+        let large = StateBased { first: Map::from_iter([(0, "x".repeat(1_500))]), ..limited() };
+        let writes = [(0, 1_500), (0, 1_400), (0, 1_401)];
+        assert_eq!(accepted(large.clone(), writes), [false, true, false]);
+        assert_eq!(accepted(large.merkle(), writes), [false, true, false]);
     }
 
     #[test]
