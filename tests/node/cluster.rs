@@ -2,7 +2,7 @@
 
 use super::kept::Kept;
 use super::soon;
-use synod::broadcast::eager::Eager;
+use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::{Broadcast, Deliver};
 use synod::consensus::paxos::{Acceptor, Message, Paxos};
 use synod::consensus::{Decide, Propose};
@@ -79,11 +79,12 @@ async fn a_restarted_acceptor_keeps_its_promise_and_its_vote() {
 
 #[tokio::test]
 async fn a_process_without_storage_needs_no_store() {
-    let hub = Hub::default();
+    let hub = Hub::reliable();
     let mut members = Vec::new();
     for id in 0..3 {
-        members
-            .push(Node::builder(Eager::new(3)).id(id).processes(3).transport(hub.transport()).start().await.unwrap());
+        members.push(
+            Node::builder(BestEffort::new(3)).id(id).processes(3).transport(hub.transport()).start().await.unwrap(),
+        );
     }
     members[2].request(Broadcast("hello")).await.unwrap();
     for member in &members {
@@ -92,6 +93,7 @@ async fn a_process_without_storage_needs_no_store() {
     }
     let incarnation = members[0].status().incarnation;
     soon(members[0].shutdown()).await.unwrap();
-    let again = Node::builder(Eager::<&str>::new(3)).processes(3).transport(hub.transport()).start().await.unwrap();
+    let again =
+        Node::builder(BestEffort::<&str>::new(3)).processes(3).transport(hub.transport()).start().await.unwrap();
     assert!(again.status().incarnation > incarnation);
 }

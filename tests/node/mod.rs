@@ -19,6 +19,7 @@ mod full;
 mod halves;
 mod hosted;
 mod kept;
+mod links;
 mod observed;
 mod order;
 mod peers;

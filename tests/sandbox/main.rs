@@ -2,6 +2,7 @@
 
 #[path = "../scenarios/chain.rs"]
 mod chain;
+mod crash_stop;
 mod crdts;
 mod divergence;
 mod dynamo_keys;
@@ -9,6 +10,7 @@ mod encodings;
 mod features;
 mod founding;
 mod handles;
+mod layouts;
 mod locks;
 mod orchestrator;
 mod pbft_programs;

@@ -6,7 +6,7 @@ use synod::runtime::store::Memory;
 use synod::runtime::transport::memory::Hub;
 use synod::runtime::{Handle, Node, Runnable};
 
-/// Starts nodes with an in-memory transport and in-memory storage, which record their steps to a directory.
+/// Starts nodes with perfect links and storage in memory, which record their steps to a directory.
 pub struct InMemory<A: Runnable> {
     name: String,
     make: Box<dyn Fn(usize) -> A + Send + Sync>,
@@ -25,7 +25,7 @@ impl<A: Runnable> InMemory<A> {
         directory: impl Into<PathBuf>,
     ) -> Self {
         let stores = (0..nodes).map(|_| Memory::new()).collect();
-        InMemory { name: name.into(), make: Box::new(make), stores, hub: Hub::new(), directory: directory.into() }
+        InMemory { name: name.into(), make: Box::new(make), stores, hub: Hub::reliable(), directory: directory.into() }
     }
 
     /// Starts `node`, or restarts it with what it has saved.

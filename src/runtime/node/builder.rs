@@ -3,6 +3,7 @@
 mod hosted;
 
 use super::Node;
+use super::assumptions::Assumptions;
 use super::calls::Calls;
 use super::committer::Committer;
 use super::config::{Config, ConfigError};
@@ -16,12 +17,12 @@ use super::peers::Peers;
 use super::process::{Early, Process, Watcher};
 use super::rounds::{RoundRules, Rounds};
 use super::run::{Progress, Run};
+use super::sole_run::SoleRun;
 use super::status::Told;
 use super::throttle::Throttle;
 use super::timers::{Durations, Override};
 use super::transport_source::{Named, OverTcp, TransportSource};
 use super::volatile::Volatile;
-use crate::crash_stop;
 use crate::event::Module;
 use crate::random::Random;
 use crate::runtime::env::{self, Tunable, invariant};
@@ -176,7 +177,7 @@ impl<A: Module, T, S> Builder<A, T, S> {
     /// Allows the node to restart even if its actor contains a [crash-stop](crate::crash_stop) algorithm.
     ///
     /// This is safe only if all nodes restart together, or if you have model-checked the composition with
-    /// crash-recovery faults (`System::crash_recovery`).
+    /// crash-recovery faults (`System::crash_recovery`). Without a directory, call it from the node's first start.
     pub fn allow_restart(mut self) -> Self {
         self.parts.allows_restart = true;
         self
@@ -324,8 +325,9 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
     /// # Errors
     ///
     /// Returns an [`Error`] if the configuration is invalid, the storage belongs to another node, the storage or the
-    /// transport fails to start, the actor fails on startup, or the actor is a [crash-stop](crate::crash_stop)
-    /// algorithm that has run before.
+    /// transport fails to start, the actor fails on startup, lacks the [links](crate::link_model) that it needs, or is
+    /// a [crash-stop](crate::crash_stop) algorithm that has run before. If only its peers know that, the node starts,
+    /// and then stops with that error.
     pub async fn start(self) -> Result<Handle<A::Request, A::Indication>, Error> {
         // An unoptimized caller has several copies of a future on its stack, and this one is large.
         Box::pin(self.start_unboxed()).await
@@ -338,11 +340,15 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         config.consistent()?;
         can_record(&config, parts.scribe.is_some())?;
         is_own(&config, store.owner())?;
+        let assumptions = Assumptions::of(&actor, config.id)?;
         let mut transport = transport.open(&config).await?;
+        let message_limit = transport.as_tcp().map(|tcp| tcp.settings().message_limit());
+        assumptions.check_transport(transport.links(), message_limit)?;
         let host = match (parts.host, store.owner().cloned().zip(store.on_disk()), transport.as_tcp()) {
             (None, Some((owner, (directory, history))), Some(tcp)) if !tcp.has_store() => {
                 let (directory, config) = (directory.to_path_buf(), config.clone());
-                let members = blocking(move || Site::adopt(&directory, owner, config, parts.is_replaceable));
+                let settings = assumptions.settings();
+                let members = blocking(move || Site::adopt(&directory, owner, config, parts.is_replaceable, settings));
                 let members = Arc::new(members.await??);
                 tcp.set_host(members.store(), history, members.clone());
                 Some((members, Policy::node(parts.remedy)))
@@ -354,14 +360,24 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         }
         let id = Id::from(config.id);
         let may_have_run = host.as_ref().is_none_or(|(members, _)| members.is_admitted());
-        let guards_restart = store.counts_starts() && !parts.allows_restart && may_have_run;
+        let crash_stop = assumptions.crash_stop().filter(|_| !parts.allows_restart && may_have_run);
+        let counts_starts = store.counts_starts();
+        let sole_run = match (crash_stop, transport.as_tcp()) {
+            (Some(algorithm), Some(tcp)) if host.is_none() && !tcp.has_store() => {
+                Some(SoleRun::announce(algorithm, &config, tcp))
+            }
+            _ => None,
+        };
         let thread = format!("synod-store-{}", config.id);
         let ledger = invariant::is_checked().then(|| Ledger::new(id, parts.early.clone(), parts.check_promise));
         let store = Reporting::new(store, ledger.as_ref());
         let (committer, (incarnation, durable)) = Committer::start(thread, store, parts.save_timeout).await?;
-        let identity = Identity { cluster: config.cluster.clone(), node: id, incarnation };
+        let mut identity = Identity { cluster: config.cluster.clone(), node: id, incarnation };
         let early = parts.early.map(|may_precede_save| Early { may_precede_save, durable: durable.clone() });
-        let started = if guards_restart && incarnation > 1 { can_restart(&actor, id) } else { Ok(()) }
+        let has_run = (counts_starts && incarnation > 1) || transport.knows_earlier_run(&config.cluster, id);
+        let started = crash_stop
+            .filter(|_| has_run)
+            .map_or(Ok(()), |algorithm| Err(Error::CrashStop(algorithm.into())))
             .and_then(|()| begin_record(&config, parts.scribe, &identity))
             .and_then(|tape| first_step(actor, &config, (tape, early), ledger, parts.durations, durable));
         let mut process = match started {
@@ -378,6 +394,9 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         let (letters, inbox) = mpsc::channel(bound(config.queues.messages));
         let waiting = letters.downgrade();
         let counters = transport.counters();
+        if sole_run.is_some() {
+            identity.incarnation = SoleRun::shortened(incarnation);
+        }
         let outbox = match transport.start(identity, peers.watched(), letters).await {
             Ok(outbox) => outbox,
             Err(error) => return committer.close().await.and(Err(Error::Transport(Arc::new(error)))),
@@ -415,7 +434,8 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
             meters: Meters::new(&config.cluster, config.id),
         };
         let span = tracing::info_span!("node", cluster = %config.cluster, id = config.id, incarnation);
-        let ((result, running), run) = (oneshot::channel(), Box::pin(run.run(supervisor).instrument(span.clone())));
+        let ((result, running), run) =
+            (oneshot::channel(), Box::pin(run.run(supervisor, sole_run).instrument(span.clone())));
         env::spawn(async move { result.send(env::catching(run).await) });
         let (ended, outcome) = watch::channel(None);
         let traffic = TrafficMeters::new(&config.cluster, config.id, counters.clone());
@@ -467,12 +487,6 @@ fn is_own(config: &Config, owner: Option<&Owner>) -> Result<(), Error> {
     Err(Error::Foreign { owner: owner.clone().into(), cluster: config.cluster.clone(), id: config.id })
 }
 
-/// Refuses the restart of a crash-stop algorithm.
-fn can_restart<A: Module>(actor: &A, id: Id) -> Result<(), Error> {
-    let assumed = catch_unwind(AssertUnwindSafe(|| crash_stop::assumed_by(actor, id)));
-    assumed.map_err(|panic| Error::Panicked(env::panic_message(&*panic)))?.map(Error::CrashStop).map_or(Ok(()), Err)
-}
-
 /// Starts the recording of this incarnation, if recording is enabled.
 fn begin_record<A: Module>(
     config: &Config,
@@ -498,7 +512,8 @@ fn first_step<A: Module>(
     if let Some(tape) = &mut tape {
         tape.start(processes, durable.as_ref());
     }
-    let start = || Core::start(actor, Id::from(config.id), processes, durable);
+    // The node has its own guard, which also sees the restart of a process that has saved nothing.
+    let start = || Core::allowing_restart(Arc::new(actor), Id::from(config.id), processes, durable);
     let started =
         catch_unwind(AssertUnwindSafe(start)).map_err(|panic| Error::Panicked(env::panic_message(&*panic)))??;
     let durations = Durations { scale: config.timers.scale, special };

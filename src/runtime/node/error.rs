@@ -1,6 +1,7 @@
 //! Node errors.
 
 use super::config::ConfigError;
+use crate::link_model::Links;
 use crate::runtime::store::Owner;
 use crate::step::Misuse;
 use std::fmt;
@@ -31,9 +32,16 @@ pub enum Error {
         /// This node's ID.
         id: usize,
     },
-    /// The storage shows that the node has run before, but the named algorithm assumes [crash-stop](crate::crash_stop)
-    /// processes. The node has sent nothing.
+    /// The storage or a peer shows that the node has run before, but the named algorithm assumes
+    /// [crash-stop](crate::crash_stop) processes.
     CrashStop(String),
+    /// An algorithm lacks the [links](crate::link_model) that it needs. The node has sent and saved nothing.
+    Links {
+        /// The name of the algorithm.
+        algorithm: String,
+        /// The links that it needs.
+        assumed: Links,
+    },
     /// The node has lost data that it had acknowledged: its [directory](crate::runtime::host) is empty, incomplete,
     /// deleted or an old copy. The text gives the evidence, and the remedy that the node's handle has.
     LostState(String),
@@ -93,6 +101,14 @@ impl fmt::Display for Error {
                 "cannot restart this node: {algorithm} assumes crash-stop processes and has lost its state; leave the \
                  node down, start all nodes with new storage, or use an algorithm that recovers"
             ),
+            Error::Links { algorithm, assumed } => {
+                let order = if assumed.includes(Links::FIFO) { ".in_order()" } else { "" };
+                write!(
+                    f,
+                    "{algorithm} assumes {assumed}, which it does not have here; run it as linked(actor, \
+                     PerfectLinks::new(){order}), or declare your own links with link_model::provide"
+                )
+            }
             Error::LostState(text) => write!(f, "this node has lost data: {text}"),
             Error::Export(reason) => f.write_str(reason),
             Error::Store(error) => write!(f, "storage failed: {error}"),

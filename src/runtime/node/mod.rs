@@ -50,6 +50,16 @@
 //! - A node stops when a handler panics, the actor violates its contract, or the storage fails permanently. The effect
 //!   is that of a crash before the current batch, or before its first saving step. Every later call returns the reason.
 //!
+//! # The algorithm's model
+//!
+//! A node refuses to start an algorithm without the [links](crate::link_model) that it declares, and to restart one
+//! that declares [crash-stop](crate::crash_stop) processes.
+//!
+//! Without a directory, a node cannot tell a restart from a first start, so its peers do. Over TCP, a crash-stop node
+//! asks them before its first step, and waits up to two seconds for each. If one has met an earlier run, then or when
+//! it connects later, the node stops with [`Error::CrashStop`]. A peer remembers runs if it is crash-stop too, or has a
+//! directory.
+//!
 //! # Temporary storage failures
 //!
 //! After a transient failure such as a full disk, the node stays up and is [suspended](Handle::suspended). It retries
@@ -86,6 +96,7 @@
 //! A node needs tokio's time driver. On a current-thread runtime it shares the thread with the application: code that
 //! does not yield blocks the node, and a batch of handlers blocks the application.
 
+mod assumptions;
 mod builder;
 pub(super) mod burst;
 mod calls;
@@ -104,6 +115,7 @@ mod process;
 mod recovery;
 mod rounds;
 mod run;
+mod sole_run;
 mod status;
 mod suspension;
 mod throttle;

@@ -15,6 +15,7 @@ use stateright::actor::Actor;
 use std::collections::VecDeque;
 use std::ops::Range;
 use std::sync::Arc;
+use std::time::Duration;
 use synod_core::runtime::{Batch, Core};
 use tokio::time::Instant;
 
@@ -125,6 +126,11 @@ impl<A: Module> Process<A> {
         }
         let Inbound { from, message, .. } = letter;
         self.handle(Input::Wire { from, message })
+    }
+
+    /// Moves the deadlines of all timers back by `delay`.
+    pub fn postpone_timers(&mut self, delay: Duration) {
+        self.timers.postpone(delay);
     }
 
     /// Sets the number of processes to `n`.

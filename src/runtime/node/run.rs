@@ -14,6 +14,7 @@ use super::meters::Meters;
 use super::peers::Members;
 use super::process::Process;
 use super::rounds::{Gate, Rounds};
+use super::sole_run::SoleRun;
 use super::status::Told;
 use super::suspension::{self, Suspended, Trouble};
 use super::timers;
@@ -155,10 +156,11 @@ enum Woken<A: Module> {
 
 impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
     /// Runs until shutdown, and closes everything. An error stops the node like a crash.
-    pub async fn run(mut self, supervisor: Option<Supervisor>) -> Result<(), Error> {
-        let outcome = match &supervisor {
-            Some(supervisor) => self.go_on_under(supervisor).await,
-            None => self.go_on().await,
+    pub async fn run(mut self, supervisor: Option<Supervisor>, sole_run: Option<SoleRun>) -> Result<(), Error> {
+        let outcome = match (&supervisor, &sole_run) {
+            (Some(supervisor), _) => self.go_on_under(supervisor).await,
+            (None, Some(sole_run)) => self.go_on_as(sole_run).await,
+            (None, None) => self.go_on().await,
         };
         if outcome.is_ok() && timeout(LINGER.get(), all_sent(&self.counters)).await.is_err() {
             tracing::warn!("shutdown: dropping messages that could not be sent within {:?}", LINGER.get());
@@ -188,6 +190,26 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             biased;
             outcome = admitted => outcome,
             evidence = supervisor.lost() => Err(Error::LostState(evidence)),
+        }
+    }
+
+    /// Takes steps once no peer that can be reached knows an earlier run, and until one does.
+    async fn go_on_as(&mut self, sole_run: &SoleRun) -> Result<(), Error> {
+        let admitted = async {
+            let asked = Instant::now();
+            tokio::select! {
+                biased;
+                admitted = sole_run.admitted() => admitted?,
+                () = stopped(&mut self.stop) => return Ok(()),
+            }
+            // A timeout must not count the time in which the first messages were held back.
+            self.process.postpone_timers(asked.elapsed());
+            self.go_on().await
+        };
+        tokio::select! {
+            biased;
+            refusal = sole_run.refused() => Err(refusal),
+            outcome = admitted => outcome,
         }
     }
 

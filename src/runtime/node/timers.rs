@@ -88,6 +88,13 @@ impl<T: Clone + Ord> Timers<T> {
         self.order.insert((deadline, timer));
     }
 
+    /// Moves every deadline back by `delay`.
+    pub fn postpone(&mut self, delay: Duration) {
+        for (timer, deadline) in self.deadlines.clone() {
+            self.arm(timer, deadline, delay);
+        }
+    }
+
     /// Disarms a timer, if it is armed.
     pub fn disarm(&mut self, timer: &T) {
         if let Some((timer, deadline)) = self.deadlines.remove_entry(timer) {

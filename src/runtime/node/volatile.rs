@@ -7,8 +7,8 @@ use std::convert::Infallible;
 /// The default node storage, for a process whose `Storage` is `()`. It stores nothing.
 ///
 /// It cannot count starts, so the incarnation number is the start time in microseconds since the Unix epoch. If the
-/// clock is set back, peers reject a restarted process until its start time is later than the previous one. A node with
-/// this storage also cannot [refuse a restart](crate::crash_stop).
+/// clock is set back, peers reject a restarted process until its start time is later than the previous one. Only its
+/// peers can [refuse a restart](crate::crash_stop).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Volatile;
 

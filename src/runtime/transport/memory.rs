@@ -3,12 +3,15 @@
 //! It behaves like TCP. A message is lost if its recipient is down or has no address. Messages between each pair of
 //! nodes stay in order. If a recipient stops reading, the oldest messages to it are dropped. A restarted node replaces
 //! its previous incarnation.
+//!
+//! A [reliable](Hub::reliable) hub loses no message between nodes that stay up.
 
 use super::counters::Line;
 use super::{Addresses, Counters, Identity, Inbound, Outbox, Transport};
+use crate::link_model::Links;
 use crate::runtime::env;
 use stateright::actor::Id;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::error;
 use std::fmt::{self, Display, Formatter};
 use std::sync::atomic::Ordering::Relaxed;
@@ -23,20 +26,25 @@ pub const QUEUE: usize = 16_384;
 #[derive(Debug)]
 pub struct Hub<W> {
     nodes: Arc<Mutex<Nodes<W>>>,
+    /// Only a reliable hub has it. It is locked after `nodes`.
+    held: Option<Arc<Mutex<Held<W>>>>,
 }
+
+/// The messages to each node that has yet to start, by cluster and ID. A node that has started has `None`.
+type Held<W> = BTreeMap<(String, Id), Option<Vec<(Inbound<W>, Arc<Line>)>>>;
 
 /// By cluster and id.
 type Nodes<W> = BTreeMap<String, BTreeMap<Id, Arc<Mailbox<W>>>>;
 
 impl<W> Clone for Hub<W> {
     fn clone(&self) -> Self {
-        Hub { nodes: self.nodes.clone() }
+        Hub { nodes: self.nodes.clone(), held: self.held.clone() }
     }
 }
 
 impl<W> Default for Hub<W> {
     fn default() -> Self {
-        Hub { nodes: Arc::default() }
+        Hub { nodes: Arc::default(), held: None }
     }
 }
 
@@ -46,9 +54,16 @@ impl<W> Hub<W> {
         Self::default()
     }
 
+    /// Creates an empty hub with FIFO perfect links, on which a test can run an algorithm without `linked`. Its queues
+    /// have no bound, and it holds the messages to a node until that node's first start.
+    pub fn reliable() -> Self {
+        Hub { nodes: Arc::default(), held: Some(Arc::default()) }
+    }
+
     /// Creates a transport for one node.
     pub fn transport(&self) -> Memory<W> {
-        Memory { hub: self.clone(), counters: Arc::default(), queue: QUEUE }
+        let queue = if self.held.is_some() { usize::MAX } else { QUEUE };
+        Memory { hub: self.clone(), counters: Arc::default(), queue }
     }
 
     fn lock(&self) -> MutexGuard<'_, Nodes<W>> {
@@ -110,6 +125,7 @@ impl<W: Send + 'static> Transport<W> for Memory<W> {
         let mailbox = Arc::new(Mailbox {
             incarnation: identity.incarnation,
             addresses: addresses.clone(),
+            met: Mutex::default(),
             waiting: Mutex::default(),
             arrived: Notify::new(),
             queue: self.queue,
@@ -125,6 +141,16 @@ impl<W: Send + 'static> Transport<W> for Memory<W> {
             there.end.cancel();
         }
         cluster.insert(identity.node, mailbox.clone());
+        lock(&mailbox.met).extend(cluster.keys());
+        for other in cluster.values() {
+            lock(&other.met).insert(identity.node);
+        }
+        if let Some(held) = &self.hub.held {
+            let early = lock(held).insert((identity.cluster.clone(), identity.node), None);
+            for (letter, line) in early.flatten().unwrap_or_default() {
+                mailbox.put(letter, line);
+            }
+        }
         drop(nodes);
         let carried = mailbox.clone();
         env::spawn(async move { carried.end.run_until_cancelled(carried.deliver(inbox)).await });
@@ -134,6 +160,14 @@ impl<W: Send + 'static> Transport<W> for Memory<W> {
     fn counters(&self) -> Arc<Counters> {
         self.counters.clone()
     }
+
+    fn links(&self) -> Links {
+        if self.hub.held.is_some() && self.queue == usize::MAX { Links::FIFO } else { Links::FAIR_LOSS }
+    }
+
+    fn knows_earlier_run(&self, cluster: &str, node: Id) -> bool {
+        self.hub.lock().get(cluster).is_some_and(|nodes| nodes.values().any(|other| lock(&other.met).contains(&node)))
+    }
 }
 
 /// The messages queued for one node.
@@ -141,6 +175,8 @@ impl<W: Send + 'static> Transport<W> for Memory<W> {
 struct Mailbox<W> {
     incarnation: u64,
     addresses: watch::Receiver<Addresses>,
+    /// The nodes that have been connected during this run of the node.
+    met: Mutex<BTreeSet<Id>>,
     waiting: Mutex<Waiting<W>>,
     arrived: Notify,
     queue: usize,
@@ -221,14 +257,24 @@ impl<W: Send + 'static> Outbox<W> for MemoryOutbox<W> {
         }
         let Identity { cluster, node: from, incarnation } = &self.identity;
         let line = self.counters.line(to);
-        let recipient = self.hub.lock().get(cluster).and_then(|nodes| nodes.get(&to)).cloned();
+        let letter = Inbound { from: *from, incarnation: *incarnation, number, message };
+        let nodes = self.hub.lock();
+        let recipient = nodes.get(cluster).and_then(|nodes| nodes.get(&to)).cloned();
+        if recipient.is_none()
+            && let Some(held) = &self.hub.held
+            && let Some(early) = lock(held).entry((cluster.clone(), to)).or_insert(Some(Vec::new()))
+        {
+            line.sent.add(1, 0);
+            return early.push((letter, line));
+        }
+        drop(nodes);
         let welcome = |recipient: &Arc<Mailbox<W>>| {
             !self.mailbox.end.is_cancelled() && recipient.addresses.borrow().contains_key(from)
         };
         match recipient.filter(welcome) {
             Some(recipient) => {
                 line.sent.add(1, 0);
-                recipient.put(Inbound { from: *from, incarnation: *incarnation, number, message }, line);
+                recipient.put(letter, line);
                 recipient.arrived.notify_one();
             }
             None => {

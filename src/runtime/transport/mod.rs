@@ -14,6 +14,7 @@ pub mod tcp;
 
 pub use counters::{Counters, Traffic};
 
+use crate::link_model::Links;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -75,6 +76,18 @@ pub trait Transport<W>: Send + 'static {
     /// Returns the counters, which stay valid before and after the start. By default they are all zero.
     fn counters(&self) -> Arc<Counters> {
         Arc::default()
+    }
+
+    /// Returns the links that the transport provides. A node refuses an algorithm that [needs](crate::link_model) more.
+    fn links(&self) -> Links {
+        Links::FAIR_LOSS
+    }
+
+    /// Returns `true` if the transport knows, before it starts, that a running node has met an earlier run of `node`.
+    /// A [crash-stop](crate::crash_stop) algorithm then does not start.
+    fn knows_earlier_run(&self, cluster: &str, node: Id) -> bool {
+        let _ = (cluster, node);
+        false
     }
 
     /// Returns the TCP transport, if this is one, for the node's [host](super::host).

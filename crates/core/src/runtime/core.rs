@@ -3,13 +3,16 @@
 //! Nodes, the simulation and replay all drive a [`Core`], and your own event loop can too. A `Core` performs no I/O and
 //! reads no clock.
 //!
-//! A driver must follow three rules:
+//! A driver must follow four rules:
 //!
 //! 1. Start the process with the last durable value, or with `None` if there is none.
 //! 2. Persist the saved value in a step's [`Effects`] before releasing the step's messages and indications. Messages
 //!    declared to [precede the save](crate::step::MayPrecedeSave) are exempt. Several steps may be collected in a
 //!    [`Batch`](super::Batch) and persisted together.
 //! 3. Stop the process when a step returns an error or a handler panics, as if it had crashed before that step.
+//! 4. Meet the model of the algorithm. [`link_model::missing_in`](crate::link_model::missing_in) finds one that needs
+//!    better links than the driver's. A `Core` recognizes the restart of a [crash-stop](crate::crash_stop) algorithm
+//!    only by a durable value.
 //!
 //! ```
 //! use synod::consensus::{Propose, paxos::Paxos};
@@ -32,6 +35,7 @@
 //! # Ok::<(), synod::step::Misuse>(())
 //! ```
 
+use crate::crash_stop;
 use crate::event::Module;
 use crate::random::Random;
 use crate::step::{self, Change, Effects, Input, InputOf, Misuse, Room};
@@ -61,7 +65,8 @@ impl<A: Module> Core<A> {
     ///
     /// # Errors
     ///
-    /// Returns [`Misuse`] if the actor violates its contract.
+    /// Returns [`Misuse`] if the actor violates its contract, and [`Misuse::Restarted`] if there is a `durable` value
+    /// although the actor is or contains a [crash-stop](crate::crash_stop) algorithm.
     pub fn start(actor: A, id: Id, n: usize, durable: Option<A::Storage>) -> Result<(Self, Effects<A>), Misuse> {
         Core::sharing(Arc::new(actor), id, n, durable)
     }
@@ -70,8 +75,28 @@ impl<A: Module> Core<A> {
     ///
     /// # Errors
     ///
-    /// Returns [`Misuse`] if the actor violates its contract.
+    /// See [`Core::start`].
     pub fn sharing(actor: Arc<A>, id: Id, n: usize, durable: Option<A::Storage>) -> Result<(Self, Effects<A>), Misuse> {
+        if durable.is_some()
+            && let Some(algorithm) = crash_stop::assumed_by(&*actor, id)
+        {
+            return Err(Misuse::Restarted { process: id, algorithm });
+        }
+        Core::allowing_restart(actor, id, n, durable)
+    }
+
+    /// Starts a process like [`Core::sharing`], and also restarts a crash-stop algorithm. This is safe only if all
+    /// processes restart together, or if you have model-checked the composition with crash-recovery faults.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Misuse`] if the actor violates its contract.
+    pub fn allowing_restart(
+        actor: Arc<A>,
+        id: Id,
+        n: usize,
+        durable: Option<A::Storage>,
+    ) -> Result<(Self, Effects<A>), Misuse> {
         let (state, effects) = step::start(&*actor, id, n, &durable)?;
         let (armed, choices) = (BTreeSet::new(), BTreeMap::new());
         let (state, room) = (Cow::Owned(state), Room::default());

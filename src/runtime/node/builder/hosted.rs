@@ -2,8 +2,10 @@
 
 use super::{Builder, in_runtime};
 use crate::event::Module;
+use crate::link_model::Links;
 use crate::runtime::codec::{Encoding, Format, check_postcard};
 use crate::runtime::host::{self, Members, Remedy, Setting};
+use crate::runtime::node::assumptions::Assumptions;
 use crate::runtime::node::hosting;
 use crate::runtime::node::hosting::Policy;
 use crate::runtime::node::transport_source::PortSource;
@@ -96,7 +98,11 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
         adapt: impl FnOnce(&mut hosting::Site),
     ) -> Result<Handle<A::Request, A::Indication>, Error> {
         let remedy = self.parts.remedy;
-        let site = self.site(directory, algorithm, adapt)?;
+        let mut site = self.site(directory, algorithm, adapt)?;
+        // The remedy changes the type of the storage, so the directory must not exist yet.
+        let assumptions = Assumptions::of(&self.parts.actor, site.config.id)?;
+        assumptions.check_transport(Links::FAIR_LOSS, Some(site.config.transport.message_limit()))?;
+        site.settings.extend(assumptions.settings());
         let (store, members, tcp) = open_site::<A::Storage, F>(site, tcp, remedy, |_| Ok(false)).await?;
         self.on_host(members, store, tcp, Policy::node(remedy), |tcp| tcp).start().await
     }

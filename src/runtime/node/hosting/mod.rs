@@ -7,6 +7,6 @@ mod supervisor;
 
 pub(in crate::runtime) use replacement::Exporter;
 pub use site::knowing_peer;
-pub(in crate::runtime) use site::{Site, blocking};
+pub(in crate::runtime) use site::{Site, blocking, peer_knowing_another};
 pub use supervisor::Policy;
 pub(in crate::runtime) use supervisor::Supervisor;

@@ -92,12 +92,20 @@ impl Site {
 
     /// Opens or creates the record for storage that the application has opened itself. A new record has no founders:
     /// the node is admitted at once, as it was before hosts existed.
-    pub fn adopt(storage: &Path, owner: Owner, config: Config, is_replaceable: bool) -> Result<Members, Error> {
+    pub fn adopt(
+        storage: &Path,
+        owner: Owner,
+        config: Config,
+        is_replaceable: bool,
+        settings: Vec<Setting>,
+    ) -> Result<Members, Error> {
         let parent = storage.parent().filter(|parent| storage.ends_with(LOG) && fs::exists(&parent.join(FILE)));
         let site = Site::new(parent.unwrap_or(storage).into(), FILE, config, String::new());
         let site = Site { owner, founders: 0, is_static: true, is_replaceable, ..site };
         let members = Members::read(&site.file, site.owner.clone()).map_err(failed)?;
         let members = site.configured(members.unwrap_or_else(|| site.new_members(Stage::Admitted)));
+        // The storage has not been read yet, so it may have data.
+        members.adopt_settings(settings, true)?;
         site.complete(&members).map(|()| members)
     }
 
@@ -318,6 +326,11 @@ fn remove_storage(directory: &Path) -> io::Result<()> {
 /// Returns a peer that has recorded storage for this node. Peers that do not respond promptly are skipped, and so are
 /// all if the certificates are unusable, which the transport reports when it starts.
 pub async fn knowing_peer(config: &Config) -> Option<usize> {
+    peer_knowing_another(config, StoreNumber::MIN).await
+}
+
+/// Like [`knowing_peer`], but skips the peers that have recorded `store`.
+pub(in crate::runtime) async fn peer_knowing_another(config: &Config, store: StoreNumber) -> Option<usize> {
     let peers = config.addresses.iter().enumerate().filter(|(peer, address)| *peer != config.id && !address.is_empty());
     let (knowing, mut answers) = mpsc::unbounded_channel();
     for (peer, address) in peers {
@@ -325,7 +338,7 @@ pub async fn knowing_peer(config: &Config) -> Option<usize> {
         let knowing = knowing.clone();
         env::spawn(async move {
             let (own, other) = ((cluster.as_str(), id.into()), (peer.into(), address.as_str()));
-            let knows = Tcp::knows_another(&transport, own, StoreNumber::MIN, other, INQUIRY.get()).await;
+            let knows = Tcp::knows_another(&transport, own, store, other, INQUIRY.get()).await;
             matches!(knows, Ok(true)).then(|| knowing.send(peer))
         });
     }

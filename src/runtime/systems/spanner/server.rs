@@ -221,7 +221,7 @@ fn adopt(
     settings: Vec<Setting>,
     has_data: bool,
 ) -> Result<Members, node::Error> {
-    let members = Site::adopt(directory, owner, config, false)?;
+    let members = Site::adopt(directory, owner, config, false, Vec::new())?;
     members.adopt_settings(settings, has_data)?;
     members.save().map_err(|error| node::Error::Store(Arc::new(error)))?;
     Ok(members)

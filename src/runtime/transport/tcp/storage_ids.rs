@@ -69,6 +69,8 @@ pub(super) struct Known {
     pub(super) others: Arc<dyn PeerRegistry>,
     pub(super) fingerprints: Fingerprints,
     host: Option<Arc<dyn Introductions>>,
+    /// Whether peers may lack durable storage, although there is no host to say so.
+    has_volatile_peers: bool,
     /// Whether any peer has rejected this node.
     is_refused: watch::Sender<bool>,
 }
@@ -76,7 +78,7 @@ pub(super) struct Known {
 impl Known {
     fn new(store: StoreNumber, history: History, others: Arc<dyn PeerRegistry>) -> Self {
         let (fingerprints, is_refused) = (Fingerprints::default(), watch::Sender::new(false));
-        Known { store, history, others, fingerprints, host: None, is_refused }
+        Known { store, history, others, fingerprints, host: None, has_volatile_peers: false, is_refused }
     }
 
     /// Returns the position that peers record. Storage that has promised nothing may be created again, so it reports
@@ -109,7 +111,7 @@ impl Known {
 
     /// Returns the storage ID of a peer with this incarnation, if it has one.
     pub(super) fn store_in(&self, incarnation: Incarnation) -> Option<StoreNumber> {
-        let may_be_volatile = self.host.as_ref().is_some_and(|host| host.has_volatile_peers());
+        let may_be_volatile = self.host.as_ref().map_or(self.has_volatile_peers, |host| host.has_volatile_peers());
         incarnation.store().filter(|_| !(may_be_volatile && incarnation.may_be_start_time()))
     }
 
@@ -188,6 +190,11 @@ impl Tcp {
         H: PeerRegistry + Introductions,
     {
         self.known = Some(Known { host: Some(host.clone()), ..Known::new(store, history, host) });
+    }
+
+    /// Like [`with_store`](Self::with_store), for an ID that lasts only for this run of the node.
+    pub(in crate::runtime) fn set_run(&mut self, run: StoreNumber, others: Arc<dyn PeerRegistry>) {
+        self.known = Some(Known { has_volatile_peers: true, ..Known::new(run, History::default(), others) });
     }
 
     /// Returns `true` if the transport has a storage ID.

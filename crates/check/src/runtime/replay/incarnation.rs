@@ -73,7 +73,7 @@ impl<A: Runnable> Living<A> {
         recorded: Recorded<'_>,
     ) -> Result<(Self, Option<Act<A>>), Stop> {
         believed(processes, recorded.place)?;
-        let start = || Core::start(actor(), Id::from(id), processes, durable.clone());
+        let start = || Core::allowing_restart(actor().into(), Id::from(id), processes, durable.clone());
         let (core, effects) = match outcome(caught(start)) {
             Ok((core, effects)) => (Some(core), Ok(effects)),
             Err(failure) => (None, Err(failure)),

@@ -125,7 +125,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         let n = self.processes.len();
         let process = &mut self.processes[id];
         let actor = self.system.actors[id].clone();
-        match Core::sharing(actor, Id::from(id), n, process.durable.clone()) {
+        match Core::allowing_restart(actor, Id::from(id), n, process.durable.clone()) {
             Ok((core, effects)) => {
                 process.core = Some(core);
                 Some(effects)
