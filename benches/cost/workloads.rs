@@ -151,6 +151,7 @@ impl Workload<commit::Request, commit::Indication> for Commits {
             commit::Indication::Prepare { transaction } => {
                 clients.request(id, commit::Request::Vote { transaction, vote: Vote::Yes });
             }
+            commit::Indication::Refused { number, .. } => panic!("the workload has used number {number} twice"),
             commit::Indication::Decided { transaction, .. } => {
                 clients.request(id, commit::Request::Applied { transaction });
                 clients.finish_if(id == 0 && !clients.involves_the_absent(transaction.number));

@@ -144,6 +144,10 @@ impl State {
 
     fn prepare(&mut self, me: Id, transaction: Transaction, participants: ProcessSet, out: &mut Outputs<FirstVote>) {
         if !self.is_new(transaction) {
+            // The broadcast may delay an earlier request, so only its delivery shows that a number is too small.
+            if me == transaction.coordinator {
+                out.indicate(Indication::Refused { number: transaction.number, last: self.last[&me] });
+            }
             return;
         }
         self.last.insert(transaction.coordinator, transaction.number);

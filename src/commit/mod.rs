@@ -36,6 +36,8 @@ use std::fmt;
 
 pub mod first_vote;
 pub mod paxos_commit;
+#[cfg(test)]
+mod tests;
 pub mod three_phase;
 pub mod two_phase;
 mod voter;
@@ -89,8 +91,8 @@ pub enum Decision {
 /// A request from the application to its local process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Request {
-    /// Starts the commit of a transaction, with this process as coordinator. The request is idempotent: it is ignored
-    /// unless `number` is larger than all earlier ones.
+    /// Starts the commit of a transaction, with this process as coordinator. It is
+    /// [refused](Indication::Refused) unless `number` is larger than all earlier ones, even those before a restart.
     Commit {
         /// The transaction's number at this process.
         number: u64,
@@ -128,5 +130,13 @@ pub enum Indication {
         transaction: Transaction,
         /// The decision.
         decision: Decision,
+    },
+    /// Answers a [commit request](Request::Commit) whose number is too small. That request has started nothing. If an
+    /// earlier request had the same number, its transaction is not affected, and any decision is about that one.
+    Refused {
+        /// The number in the request.
+        number: u64,
+        /// The largest number that this coordinator has used. A new transaction needs a larger one.
+        last: u64,
     },
 }

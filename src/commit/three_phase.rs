@@ -139,7 +139,10 @@ impl Layer for ThreePhase {
 
     fn on_request(&self, me: Id, state: &mut State, request: Request, out: &mut Outputs<Self>) {
         match request {
-            Request::Commit { number, participants } if Some(number) > state.last => {
+            Request::Commit { number, participants } => {
+                if let Some(last) = state.last.filter(|last| number <= *last) {
+                    return out.indicate(Indication::Refused { number, last });
+                }
                 state.last = Some(number);
                 let transaction = Transaction { coordinator: me, number };
                 let record = state.record(transaction);
@@ -154,7 +157,7 @@ impl Layer for ThreePhase {
                 }
                 state.advance(me, transaction..=transaction, out);
             }
-            Request::Commit { .. } | Request::Applied { .. } => {}
+            Request::Applied { .. } => {}
         }
     }
 

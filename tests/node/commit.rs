@@ -14,13 +14,14 @@ async fn decision(node: &Handle<Request, Indication>) -> Decision {
             Indication::Prepare { transaction } => {
                 node.request(Request::Vote { transaction, vote: Vote::Yes }).await.unwrap()
             }
+            Indication::Refused { number, .. } => panic!("number {number} is refused"),
             Indication::Decided { decision, .. } => return decision,
         }
     }
 }
 
 #[tokio::test]
-async fn a_decision_survives_a_restart() {
+async fn a_decision_and_its_number_survive_a_restart() {
     for is_paxos in [false, true] {
         let (directory, configs) = (tempfile::tempdir().unwrap(), configs(2));
         let open = async |id: usize| {
@@ -36,6 +37,12 @@ async fn a_decision_survives_a_restart() {
         assert_eq!(tokio::join!(decision(&first), decision(&second)), (Decision::Commit, Decision::Commit));
         second.shutdown().await.unwrap();
         assert_eq!(decision(&open(1).await.unwrap()).await, Decision::Commit);
+
+        first.shutdown().await.unwrap();
+        let first = open(0).await.unwrap();
+        let again = Request::Commit { number: 1, participants: ProcessSet::all(2) };
+        let answer = first.call(again, |_, indication| matches!(indication, Indication::Refused { .. }));
+        assert_eq!(soon(answer).await.unwrap(), Indication::Refused { number: 1, last: 1 });
     }
 }
 

@@ -63,6 +63,7 @@ impl Application for Database {
                 let vote = if *context.memory() { Vote::No } else { Vote::Yes };
                 context.request(Request::Vote { transaction, vote });
             }
+            Indication::Refused { number, .. } => context.reply(number, "refused"),
             Indication::Decided { transaction, decision } => {
                 let outcome = if decision == Decision::Commit { "committed" } else { "aborted" };
                 match transaction.coordinator == context.id {

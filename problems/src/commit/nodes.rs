@@ -47,6 +47,8 @@ impl Workload<Request, Indication> for NodeWorkload {
                 self.undecided.extend(Some((node, number)).filter(|vote| !self.decided.contains(vote)));
                 Some(Request::Vote { transaction, vote: vote_of(node, number) })
             }
+            // Every request has a new number, so a refused one stays pending, and the run reports no progress.
+            Indication::Refused { .. } => None,
             Indication::Decided { transaction, decision } => {
                 let number = transaction.number;
                 self.decided.insert((node, number));

@@ -245,11 +245,13 @@ impl PaxosCommit {
         match request {
             Request::Commit { number, participants } => {
                 let transaction = Transaction { coordinator: me, number };
-                let last = state.log.begun(me).next_back();
-                if !state.log.is_over(transaction) && last.is_none_or(|(last, _)| *last < transaction) {
-                    for to in participants.union([me].into_iter().collect()).iter() {
-                        send(to, Message::Prepare(transaction, participants), out);
-                    }
+                let open = state.log.begun(me).next_back().map(|(last, _)| last.number);
+                if let Some(last) = open.max(state.log.over.get(&me).copied()).filter(|last| number <= *last) {
+                    out.indicate(Indication::Refused { number, last });
+                    return None;
+                }
+                for to in participants.union([me].into_iter().collect()).iter() {
+                    send(to, Message::Prepare(transaction, participants), out);
                 }
                 None
             }
@@ -446,7 +448,9 @@ mod tests {
             assert!(process.receive(0, Either::First(Message::Over(named(1)))).is_empty());
             assert!(process.receive(0, Either::First(Message::Prepare(named(4), ProcessSet::all(2)))).is_empty());
         }
-        assert!(cluster.processes[0].request(commit(4)).is_empty());
+        let effects = cluster.processes[0].request(commit(4));
+        assert!(effects.saved.is_none() && effects.sent.is_empty() && effects.changes.is_empty());
+        assert_eq!(effects.indications, [Indication::Refused { number: 4, last: 4 }]);
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! The coordinator of a transaction.
 
 use super::{Begun, Message, State, Timer, TwoPhase, exactly};
-use crate::commit::{Decision, Transaction, Vote};
+use crate::commit::{Decision, Indication, Transaction, Vote};
 use crate::event::Emit;
 use crate::quorum::ProcessSet;
 use crate::rename::Rename;
@@ -60,8 +60,8 @@ impl TwoPhase {
         out: &mut Out<Self>,
     ) {
         // Without this: mutant repeated_request_begins_again.
-        if Some(transaction) <= state.log.last {
-            return;
+        if let Some(last) = state.log.last.filter(|last| transaction <= *last) {
+            return out.indicate(id, Indication::Refused { number: transaction.number, last: last.number });
         }
         state.log.last = Some(transaction);
         state.log.begun.insert(transaction, Begun { participants, decision: None });

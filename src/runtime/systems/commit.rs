@@ -12,6 +12,9 @@
 //! # }
 //! ```
 //!
+//! A node remembers the numbers of its transactions across restarts. It answers a request that uses one again with
+//! [`Indication::Refused`], which names the last number.
+//!
 //! Each function creates its directory at the first start, and fails like
 //! [`open`](crate::runtime::node::Builder::open). For other settings, call
 //! `Node::builder(process).config(config).open_as::<Changes>(directory, name)`.

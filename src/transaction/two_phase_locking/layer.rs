@@ -135,6 +135,8 @@ impl<K: Data, V: Data, C: Control> State<K, V, C> {
             Either::First(Deliver { from, message: Message::Found(name, found) }) => {
                 self.on_found(from, name, found, out)
             }
+            // The shard saves its count of transactions in the step that begins one, so it uses no number twice.
+            Either::Second(commit::Indication::Refused { .. }) => {}
             Either::Second(commit::Indication::Decided { transaction: name, decision }) => {
                 self.carry_out(me, queue, name, decision, out);
                 self.answer(name, decision, out);

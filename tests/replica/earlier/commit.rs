@@ -15,6 +15,7 @@ pub async fn next_decision(node: &Handle<Request, Indication>) -> (u64, Decision
             Indication::Prepare { transaction } => {
                 node.request(Request::Vote { transaction, vote: Vote::Yes }).await.unwrap();
             }
+            Indication::Refused { number, .. } => panic!("number {number} is refused"),
             Indication::Decided { transaction: commit::Transaction { number, .. }, decision } => {
                 return (number, decision);
             }
