@@ -12,6 +12,7 @@ mod clock;
 pub(super) mod fs;
 pub(super) mod invariant;
 pub(super) mod net;
+pub(super) mod private;
 pub(super) mod simulated;
 pub(super) mod stack;
 pub(super) mod thread;

@@ -3,6 +3,7 @@
 use super::form::Head;
 use super::settings::Settings;
 use crate::runtime::env::fs::private_file;
+use crate::runtime::env::private;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -21,7 +22,7 @@ pub(super) struct Parts {
 impl Parts {
     /// Starts the first part of an incarnation, creating the directory if necessary. Never overwrites a file.
     pub fn begin(directory: &Path, settings: &Settings, head: Head) -> io::Result<Self> {
-        fs::create_dir_all(directory)?;
+        private::create_directory(directory)?;
         let keep = settings.max_files.get();
         let (file, written) = part(directory, &head)?;
         let parts = Parts {
@@ -136,6 +137,15 @@ mod tests {
         assert_eq!(serde_json::from_str::<Head>(first_line).unwrap(), Head { part: 1, line: 4, ..head(0, 10) });
         assert_eq!(rest, "yyyyyyyyyyzzzzzzzzzz");
         assert_eq!(other.directory(), directory.path());
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn a_recording_and_its_directory_are_private() {
+        let parent = tempfile::tempdir().unwrap();
+        let directory = parent.path().join("log/orders");
+        Parts::begin(&directory, &Settings::default(), head(0, 1)).unwrap();
+        assert_eq!(private::exposed(&directory), [] as [PathBuf; 0]);
     }
 
     #[test]

@@ -10,6 +10,7 @@
 //! replica or the new one. An overwrite goes through a redo file, which [`ChunkFile::recover`] replays.
 
 use crate::replication::gfs::{CHUNK_BYTES_MAX, Handle, Version};
+use crate::runtime::env::private;
 use crate::runtime::store::disk::sync_parent;
 use crc32fast::Hasher;
 use std::fs::{self, File};
@@ -49,7 +50,7 @@ fn verify(is_intact: bool, part: &str) -> io::Result<()> {
 impl ChunkFile {
     /// Creates an empty replica, which is invalid until its first commit.
     pub fn create(path: &Path, handle: Handle) -> io::Result<Self> {
-        let file = File::options().read(true).write(true).create(true).truncate(true).open(path)?;
+        let file = private::create_file(path)?;
         Ok(ChunkFile { file, path: path.into(), handle, version: 0, length: 0, tail_checksum: 0 })
     }
 
@@ -142,7 +143,9 @@ impl ChunkFile {
     }
 
     fn save_redo(path: &Path, first: usize, blocks: &[u8]) -> io::Result<()> {
-        let (mut file, first, mut hasher) = (File::create(path)?, (first as u32).to_le_bytes(), Hasher::new());
+        let mut file = private::create_file(path)?;
+        let first = (first as u32).to_le_bytes();
+        let mut hasher = Hasher::new();
         hasher.update(&first);
         hasher.update(blocks);
         [&hasher.finalize().to_le_bytes()[..], &first, blocks].iter().try_for_each(|part| file.write_all(part))?;

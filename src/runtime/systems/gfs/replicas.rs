@@ -4,6 +4,7 @@ use super::chunk_file::{BLOCK, ChunkFile, is_damage};
 use super::error::at;
 use crate::replication::gfs::chunk_server::Task;
 use crate::replication::gfs::{Failure, Handle, Version};
+use crate::runtime::env::private;
 use crate::runtime::store::disk::sync_parent;
 use std::collections::BTreeMap;
 use std::io::{self, ErrorKind};
@@ -34,7 +35,11 @@ struct Lengths {
 impl Replicas {
     /// Opens the directory, and returns the replicas whose headers are intact.
     pub fn open(directory: PathBuf, capacity: u64) -> io::Result<(Self, Vec<(Handle, Version)>)> {
-        fs::create_dir_all(&directory).and_then(|()| sync_parent(&directory)).map_err(at(&directory))?;
+        private::create_directory(&directory).and_then(|()| sync_parent(&directory)).map_err(at(&directory))?;
+        // A volume may belong to another user, or have no modes. The server can still use it.
+        if let Err(error) = private::restrict_directory(&directory) {
+            tracing::warn!("cannot make {} private: {error}", directory.display());
+        }
         let locks = array::from_fn(|_| RwLock::default());
         let (replicas, mut found) = (Replicas { directory, capacity, lengths: Mutex::default(), locks }, Vec::new());
         for entry in fs::read_dir(&replicas.directory).map_err(at(&replicas.directory))? {

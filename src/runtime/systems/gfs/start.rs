@@ -6,6 +6,7 @@ use super::{Address, Client, Cluster, Error, NodeHandle, NodeState, Process, Ser
 use crate::replication::gfs;
 use crate::replication::group::{Group, Layout, Storage};
 use crate::runtime::clock::ClockSource;
+use crate::runtime::env::private;
 use crate::runtime::host::Remedy;
 use crate::runtime::node::hosting::{Exporter, Site};
 use crate::runtime::node::{Config, Node};
@@ -95,6 +96,7 @@ impl Cluster {
             Some(endpoint) => endpoint,
             None => Endpoint::bind(self.addresses().nth(node).expect("the node has an owner")).await?,
         };
+        private::create_directory(directory).map_err(at(directory))?;
         let (storage, draft) = (directory.join("node"), directory.join("node.new"));
         if node >= self.group() && !storage.exists() {
             _ = fs::remove_dir_all(&draft);
@@ -111,7 +113,10 @@ impl Cluster {
     ///
     /// Fails if the cluster or its settings are invalid, or if the directory already has a node's storage.
     pub fn format(&self, node: usize, directory: impl AsRef<Path>) -> Result<(), Error> {
-        self.create_storage(node, &directory.as_ref().join("node"))
+        let directory = directory.as_ref();
+        self.owner(node)?;
+        private::create_directory(directory).map_err(at(directory))?;
+        self.create_storage(node, &directory.join("node"))
     }
 
     #[inline]

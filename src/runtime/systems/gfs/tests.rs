@@ -305,3 +305,22 @@ async fn an_unreadable_replica_is_replaced() {
     fs::remove_file(&path).and_then(|()| fs::create_dir(&path)).unwrap();
     until_async(async || path.is_file()).await;
 }
+
+#[cfg(unix)]
+#[tokio::test]
+async fn all_files_are_private_and_so_become_the_chunks_of_an_earlier_release() {
+    use crate::runtime::env::private::exposed;
+    use std::os::unix::fs::PermissionsExt;
+
+    let mut fixture = Fixture::start(1, 1, 2).await;
+    let file = fixture.client().create("/wages").await.unwrap();
+    file.write_at(0, b"Ann: 100").await.unwrap();
+    assert_eq!(fixture.replicas(1).len(), 2);
+    for node in 0..6 {
+        assert_eq!(exposed(&fixture.path(node)), [] as [PathBuf; 0]);
+    }
+    fixture.stop(2).await;
+    fs::set_permissions(fixture.path(2).join("chunks"), fs::Permissions::from_mode(0o755)).unwrap();
+    fixture.restart(2).await;
+    assert_eq!(exposed(&fixture.path(2)), [] as [PathBuf; 0]);
+}

@@ -8,6 +8,7 @@ use super::{Attempt, COORDINATOR, Data, Error, Plan, ProcessHandle, Program, blo
 use crate::batch::map_reduce::worker::{Finish, Indication};
 use crate::batch::map_reduce::{Assignment, Outcome, Phase};
 use crate::link::Deliver;
+use crate::runtime::env::private;
 use crate::runtime::node;
 use crate::runtime::systems::gfs;
 use crate::stack::Either;
@@ -81,7 +82,7 @@ impl Executor {
         if worker == COORDINATOR {
             return Err(Error::WrongRole(worker));
         }
-        fs::create_dir_all(&self.directory).map_err(at(&self.directory))?;
+        private::create_directory(&self.directory).map_err(at(&self.directory))?;
         let (executor, mut indications, mut running) = (Arc::new(self), node.indications(), JoinSet::new());
         let (mut to_fetcher, mut current) = (None, None);
         while let Some(indication) = indications.next().await {
@@ -156,7 +157,9 @@ impl Executor {
         let (executor, directory) = (self.clone(), scratch.clone());
         blocking(move || {
             executor.discard(task.job.saturating_sub(1));
-            fs::create_dir_all(&directory).map_err(at(&directory))
+            // The job's directory comes first, because it holds the output of maps.
+            directory.parent().map_or(Ok(()), private::create_directory).map_err(at(&directory))?;
+            private::create_directory(&directory).map_err(at(&directory))
         })
         .await?;
         let buffer_bytes = self.buffer_bytes;

@@ -3,6 +3,7 @@
 use super::Data;
 use super::data::Output;
 use super::error::at;
+use crate::runtime::env::private;
 use crate::runtime::store::disk::sync_directory;
 use std::fs::{self, File};
 use std::io::{self, BufWriter};
@@ -62,7 +63,11 @@ impl Output {
     pub fn set_marker(&self, name: &str, exists: bool) -> io::Result<()> {
         let (directory, path) = (self.0.join(TEMPORARY), self.0.join(TEMPORARY).join(name));
         match exists {
-            true => fs::create_dir_all(directory).and_then(|()| File::create(&path)).map(drop).map_err(at(&path)),
+            true => {
+                private::create_directory(&self.0).map_err(at(&self.0))?;
+                private::create_directory(&directory).map_err(at(&directory))?;
+                private::create_file(&path).map(drop).map_err(at(&path))
+            }
             false => fs::remove_file(&path).map_err(at(&path)),
         }
     }
@@ -71,7 +76,7 @@ impl Output {
     pub fn write(&self, name: &str, write: impl FnOnce(&mut BufWriter<File>) -> io::Result<()>) -> io::Result<()> {
         let directory = self.0.join(TEMPORARY);
         let path = directory.join(name);
-        let mut file = BufWriter::with_capacity(1 << 16, File::create(&path).map_err(at(&path))?);
+        let mut file = BufWriter::with_capacity(1 << 16, private::create_file(&path).map_err(at(&path))?);
         write(&mut file)?;
         file.into_inner().map_err(io::Error::from).and_then(|file| file.sync_all()).map_err(at(&path))?;
         sync(&directory)
@@ -99,7 +104,7 @@ impl Output {
         _ = fs::remove_dir_all(self.0.join(TEMPORARY));
         if succeeded {
             let marker = self.0.join(SUCCESS);
-            File::create(&marker).map_err(at(&marker))?;
+            private::create_file(&marker).map_err(at(&marker))?;
         }
         sync(&self.0)
     }

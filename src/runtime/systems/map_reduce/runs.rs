@@ -6,6 +6,7 @@
 
 use super::error::at;
 use super::value;
+use crate::runtime::env::private;
 use serde::{Serialize, de::DeserializeOwned};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -63,7 +64,7 @@ pub(super) struct Writer {
 
 impl Writer {
     pub fn create(path: PathBuf) -> io::Result<Self> {
-        let file = File::create(&path).map_err(at(&path))?;
+        let file = private::create_file(&path).map_err(at(&path))?;
         Ok(Writer {
             run: Run { path, buckets: Vec::new() },
             file,

@@ -5,6 +5,7 @@ use super::runs::{Bucket, Run};
 use super::{Attempt, ProcessHandle, blocking, request};
 use crate::bytes::Bytes;
 use crate::link::Send;
+use crate::runtime::env::private;
 use crate::stack::Either;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
@@ -69,7 +70,7 @@ impl Fetcher {
     /// Copies a partition's buckets into one file. Returns them as runs, or the worker whose output is unavailable or
     /// damaged.
     pub async fn fetch(&mut self, maps: &[Attempt], partition: u32, path: &Path) -> io::Result<Result<Vec<Run>, Id>> {
-        let file = Arc::new(File::create(path).map_err(at(path))?);
+        let file = Arc::new(private::create_file(path).map_err(at(path))?);
         let (mut runs, mut start) = (Vec::new(), 0);
         for &map in maps {
             let (mut offset, mut hasher) = (0, crc32fast::Hasher::new_with_initial(Bucket::EMPTY.checksum));

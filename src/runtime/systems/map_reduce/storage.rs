@@ -6,6 +6,7 @@ use super::files::{self, SUCCESS, TEMPORARY};
 use super::input::MIXED;
 use super::{Data, Error};
 use crate::replication::gfs::Error::{Exists, NotFound};
+use crate::runtime::env::private;
 use crate::runtime::systems::gfs;
 use std::collections::HashMap;
 use std::fs::{self, File};
@@ -246,7 +247,7 @@ impl Storage for Gfs {
     /// The output goes to a local file first, because a reduce writes in small pieces.
     fn write(&self, output: &Output, name: &str, scratch: &Path, write: Writer<'_>) -> io::Result<()> {
         let (local, path) = (scratch.join("output"), child(output, &format!("{TEMPORARY}/{name}")));
-        let mut writer = BufWriter::with_capacity(1 << 16, File::create(&local).map_err(at(&local))?);
+        let mut writer = BufWriter::with_capacity(1 << 16, private::create_file(&local).map_err(at(&local))?);
         write(&mut writer)?;
         writer.into_inner().map_err(io::Error::from).map_err(at(&local))?;
         // Another cluster of workers may have left an attempt with this name.

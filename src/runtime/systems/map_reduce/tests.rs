@@ -506,3 +506,19 @@ fn a_local_job_runs_within_32_open_files() {
     let output = limited.arg(std::env::current_exe().unwrap()).output().unwrap();
     assert!(String::from_utf8_lossy(&output.stdout).contains(" 1 passed"), "{output:?}");
 }
+
+#[cfg(unix)]
+#[tokio::test]
+async fn intermediate_files_and_output_are_private() {
+    use crate::runtime::env::private::exposed;
+
+    let cluster = Cluster::start(|executor| executor).await;
+    let job = cluster.job("count", "a b a\n".repeat(100)).split_bytes(100);
+    let directories = ["worker-1", "worker-2", "output"].map(|name| cluster.path(name));
+    let (sender, found) = std::sync::mpsc::channel();
+    // Workers delete their files when the job ends, so the test looks at each step.
+    let look = move |_| directories.iter().for_each(|directory| sender.send(exposed(directory)).unwrap());
+    assert_eq!(cluster.client.run(job, look).await.unwrap().len(), 2);
+    let found = Vec::from_iter(found.try_iter().flatten().chain(exposed(&cluster.path("output"))));
+    assert_eq!(found, [] as [PathBuf; 0]);
+}

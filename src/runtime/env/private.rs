@@ -1,0 +1,36 @@
+//! Real files and directories that only their owner can read, for the modules that the simulation does not cover.
+
+use super::fs::{create_private_directory, private_file};
+use std::fs::{self, File};
+use std::io;
+use std::path::Path;
+
+/// Creates or empties a file, and opens it for reading and writing.
+pub fn create_file(path: &Path) -> io::Result<File> {
+    private_file().read(true).write(true).create(true).truncate(true).open(path)
+}
+
+/// Creates a directory unless it exists. Missing directories above it get the usual mode, since other users may share
+/// them.
+pub fn create_directory(path: &Path) -> io::Result<()> {
+    path.parent().map_or(Ok(()), fs::create_dir_all)?;
+    create_private_directory(path).or_else(|error| if path.is_dir() { Ok(()) } else { Err(error) })
+}
+
+/// Takes away the access of other users to a directory that an earlier release has created.
+pub fn restrict_directory(path: &Path) -> io::Result<()> {
+    #[cfg(unix)]
+    fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(0o700))?;
+    let _ = path;
+    Ok(())
+}
+
+/// Returns the files and directories at and below `path` to which other users have any access.
+#[cfg(all(test, unix))]
+pub fn exposed(path: &Path) -> Vec<std::path::PathBuf> {
+    use std::os::unix::fs::PermissionsExt;
+    // A running node may remove a file meanwhile.
+    let is_exposed = path.metadata().is_ok_and(|metadata| metadata.permissions().mode() & 0o077 != 0);
+    let below = fs::read_dir(path).into_iter().flatten().flatten().flat_map(|entry| exposed(&entry.path()));
+    is_exposed.then(|| path.into()).into_iter().chain(below).collect()
+}
