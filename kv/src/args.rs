@@ -136,8 +136,8 @@ Each node has its own configuration file, with its own id:
   addresses = [\"10.0.0.1:7400\", \"10.0.0.2:7400\", \"10.0.0.3:7400\"]
   data = \"/var/lib/orders\"
 
-  # Everything below is optional except http. The values shown are the defaults, except that seed,
-  # listen, record.directory and transport.tls are unset by default.
+  # Below, only http is required, and secret_file and token_file unless all addresses are loopback.
+  # The values shown are the defaults, except that seed, listen and all files are unset by default.
   seed = 7                          # random seed; if unset, a new one at each start
   batch = 256                       # maximum steps per disk sync
   listen = \"0.0.0.0:7400\"           # peer listen address, if not the node's entry in addresses
@@ -150,6 +150,8 @@ Each node has its own configuration file, with its own id:
   max_files = 16                    # number of files to keep
 
   [transport]                       # must match on all nodes; in bytes and milliseconds
+  secret_file = \"cluster.secret\"    # for mutual TLS; create it once: openssl rand -hex 32
+  insecure = false                  # true allows other machines without a secret or tokens
   frame_limit = 4194304             # maximum frame size; larger messages are fragmented
   queue_messages = 16384            # send queue capacity per peer
   queue_bytes = 16777216
@@ -161,10 +163,10 @@ Each node has its own configuration file, with its own id:
   backoff = 50                      # initial reconnect delay
   backoff_limit = 2000              # maximum reconnect delay
 
-  [transport.tls]                   # if unset, peer traffic is plaintext: use a trusted network
-  ca = \"ca.pem\"                     # the cluster's CA certificates
-  certificate = \"node-0.pem\"        # for the DNS name node-0.orders
-  key = \"node-0.key\"
+  # [transport.tls]                 # certificates from your own CA, instead of secret_file
+  # ca = \"ca.pem\"                   # the cluster's CA certificates
+  # certificate = \"node-0.pem\"      # for the DNS name node-0.orders
+  # key = \"node-0.key\"
 
   [application]
   http = \"10.0.0.1:8000\"
@@ -172,7 +174,7 @@ Each node has its own configuration file, with its own id:
   timeout = 5.0                     # seconds until a request fails with 503 or 504
   connections = 768                 # maximum client connections; beyond it, clients get 503
   client_timeout = 30.0             # seconds a client may take to send or read
-  # These keys show examples. Without hosts, origins, tokens or tls, only web pages are refused.
+  # These keys show examples.
   quota_bytes = 2147483648          # writes get 507 past it; default: 1/4 of memory (abd: 1/16)
   history_bytes = 67108864          # changes kept for watches and pages; default: up to this
   buffer_bytes = 1073741824         # for large requests and responses; default: 1/8 of memory

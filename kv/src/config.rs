@@ -206,6 +206,7 @@ impl Settings {
         let wrong = |reason: String| Refusal(format!("{}: {reason}", file.display()));
         let mut node = Config::load(file).map_err(refusal)?;
         node.record.directory = node.record.directory.map(|directory| beside(file, &directory));
+        node.transport.secret_file = node.transport.secret_file.map(|secret| beside(file, &secret));
         if let Some(tls) = &mut node.transport.tls {
             for pem in [&mut tls.ca, &mut tls.certificate, &mut tls.key] {
                 *pem = beside(file, pem);

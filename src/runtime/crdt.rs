@@ -4,7 +4,7 @@
 //! use synod::runtime::{Config, crdt::Map};
 //!
 //! # async fn example(id: usize) -> Result<(), Box<dyn std::error::Error>> {
-//! let config = Config::new(id, ["10.0.0.1:7400", "10.0.0.2:7400"]);
+//! let config = Config::new(id, ["10.0.0.1:7400", "10.0.0.2:7400"]).secret_file("secret");
 //! let settings = Map::<String, u32>::open(Default::default(), config, "settings").await?;
 //! settings.insert("volume".into(), 7).await?;
 //! assert_eq!(settings.get(&"volume".into()).await?, Some(7));

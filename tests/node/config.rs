@@ -238,9 +238,7 @@ fn the_documented_example_parses_and_shows_the_defaults() {
     expected.listen = Some("0.0.0.0:7400".to_string());
     (expected.found, expected.encoding) = (Some(false), Some(synod::runtime::Encoding::Cbor));
     expected.record.directory = Some("/var/log/orders".into());
-    expected.transport.tls.clone_from(&config.transport.tls);
-    let tls = config.transport.tls.as_ref().expect("it is shown");
-    assert_eq!(tls.ca, Path::new("/etc/orders/ca.pem"));
+    expected.transport.secret_file = Some("/etc/orders/secret".into());
     assert_eq!(config, expected);
 }
 

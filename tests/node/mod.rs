@@ -12,6 +12,8 @@ mod crash_stop;
 mod crashes;
 mod earlier;
 mod early;
+#[cfg(unix)]
+mod exposure;
 mod failures;
 mod flow;
 mod foreign;

@@ -4,4 +4,5 @@ pub mod blocking;
 pub mod earlier;
 pub mod od;
 pub mod ports;
+pub mod secrets;
 pub mod wait;

@@ -66,8 +66,9 @@ async fn host_names_and_ipv4_and_ipv6_addresses_work() {
 async fn an_invalid_address_is_retried_and_can_be_corrected() {
     let (zero, one) = (port(quick()).await, port(quick()).await);
     let right = one.address().to_string();
-    let mut zero = Node::start(zero, 0, 1, addresses(["-", "no port here"])).await;
-    let mut one = Node::start(one, 1, 1, addresses(["-", "-"])).await;
+    let mut zero = Node::start(zero, 0, 1, addresses(["-"])).await;
+    let mut one = Node::start(one, 1, 1, addresses([""])).await;
+    zero.addresses.send_replace(addresses(["-", "no port here"]));
     until(|| zero.with(1).failed_dials > 1).await;
     zero.addresses.send_modify(|known| {
         known.insert(one.id, right);

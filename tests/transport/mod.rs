@@ -8,5 +8,7 @@ mod large;
 mod memory;
 mod pairs;
 mod refusals;
+#[cfg(unix)]
+mod secret;
 mod stores;
 mod tls;

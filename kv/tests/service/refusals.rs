@@ -121,6 +121,7 @@ fn the_help_shows_a_configuration_with_every_key() {
     let mut usual = Config::new(0, config.addresses.clone());
     (usual.cluster, usual.data, usual.seed) = (config.cluster.clone(), config.data.clone(), config.seed);
     (usual.listen, usual.record.directory) = (config.listen.clone(), config.record.directory.clone());
-    (usual.transport.tls, usual.application) = (config.transport.tls.clone(), config.application.clone());
+    usual.transport.secret_file = Some("cluster.secret".into());
+    usual.application = config.application.clone();
     assert_eq!(config, usual, "what may be left out is as it is then");
 }

@@ -55,13 +55,6 @@ impl TcpListener {
 }
 
 impl TcpStream {
-    pub async fn connect(name: &str) -> io::Result<Self> {
-        match Process::current() {
-            None => net::TcpStream::connect(name).await.map(Socket::Real),
-            Some(process) => Self::connect_to(network::resolve(&process, name)?).await,
-        }
-    }
-
     pub async fn connect_to(address: SocketAddr) -> io::Result<Self> {
         match Process::current() {
             None => net::TcpStream::connect(address).await.map(Socket::Real),

@@ -10,7 +10,8 @@
 //!
 //! # async fn write_report(token: u64) {}
 //! # async fn example(id: usize) -> Result<(), Box<dyn std::error::Error>> {
-//! let locks = Locks::open(Options::new("locks", id, ["10.0.0.1:7400", "10.0.0.2:7400", "10.0.0.3:7400"])).await?;
+//! let options = Options::new("locks", id, ["10.0.0.1:7400", "10.0.0.2:7400", "10.0.0.3:7400"]);
+//! let locks = Locks::open(options.secret_file("secret")).await?;
 //! let guard = locks.acquire("report").await?;
 //! tokio::select! {
 //!     () = write_report(guard.token()) => {}

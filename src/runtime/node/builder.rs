@@ -151,7 +151,7 @@ impl<A: Module, T, S> Builder<A, T, S> {
     }
 
     /// Replaces the default TCP transport, for example by a port that is bound already. [`start`](Builder::start) then
-    /// ignores the configuration's TCP settings, and [`open`](Builder::open) applies them.
+    /// ignores the configuration's TCP limits and timeouts, and [`open`](Builder::open) applies them.
     pub fn transport<U: Transport<A::Wire>>(self, transport: U) -> Builder<A, Named<U>, S> {
         Builder { parts: self.parts, transport: Named(transport), store: self.store }
     }

@@ -6,7 +6,7 @@
 //! addresses = ["10.0.0.1:7400", "10.0.0.2:7400", "orders-3.example:7400"]
 //!
 //! # Everything below is optional. The values shown are the defaults, except for
-//! # `data`, `found`, `encoding`, `seed`, `listen`, `record.directory` and `transport.tls`.
+//! # `data`, `found`, `encoding`, `seed`, `listen`, `record.directory` and `transport.secret_file`.
 //! data = "/var/lib/orders"        # directory of the node storage; default: none
 //! found = false                   # whether an empty directory is a first start; default: ask the peers
 //! encoding = "cbor"               # or "postcard", for the application's values; default: that of the cluster
@@ -28,6 +28,8 @@
 //! max_files = 16                  # files to keep; the oldest are deleted
 //!
 //! [transport]                     # should match on all nodes; times are in milliseconds
+//! secret_file = "/etc/orders/secret"  # the same on all nodes, for mutual TLS; `openssl rand -hex 32` creates one
+//! insecure = false                # whether addresses other than loopback are allowed without TLS
 //! frame_limit = 4194304           # bytes per frame; messages up to 256 times as large are fragmented
 //! queue_messages = 16384          # messages queued per peer; beyond this, the oldest is dropped
 //! queue_bytes = 16777216          # bytes queued per peer; beyond this, the oldest message is dropped
@@ -39,10 +41,10 @@
 //! backoff = 50                    # first delay before reconnecting; doubles with each attempt
 //! backoff_limit = 2000            # maximum delay before reconnecting
 //!
-//! [transport.tls]                 # PEM files; without this table, traffic is unencrypted
-//! ca = "/etc/orders/ca.pem"                 # the cluster's certificate authorities
-//! certificate = "/etc/orders/node-0.pem"    # this node's certificate for node-0.orders, and its chain
-//! key = "/etc/orders/node-0.key"
+//! # [transport.tls]               # PEM files from your own CA, instead of `secret_file`
+//! # ca = "/etc/orders/ca.pem"                 # the cluster's certificate authorities
+//! # certificate = "/etc/orders/node-0.pem"    # this node's certificate for node-0.orders, and its chain
+//! # key = "/etc/orders/node-0.key"
 //!
 //! [application]                   # the application's own settings; the node ignores them
 //! ```
@@ -111,7 +113,7 @@ pub struct Config {
     /// The directory and size limits of the recording, for programs that [enable](super::Builder::recorded_as) it.
     #[serde(default)]
     pub record: record::Settings,
-    /// The limits and timeouts of the TCP transport.
+    /// The limits, timeouts and credentials of the TCP transport.
     #[serde(default)]
     pub transport: Settings,
     /// The application's own settings, which the node ignores.
@@ -176,6 +178,21 @@ impl Config {
             transport: Settings::default(),
             application: toml::Table::new(),
         }
+    }
+
+    /// Sets the file with the [secret](Settings::secret_file) that all nodes share, for mutual TLS. A cluster needs it
+    /// unless all its addresses are loopback.
+    #[must_use]
+    pub fn secret_file(mut self, file: impl Into<PathBuf>) -> Self {
+        self.transport.secret_file = Some(file.into());
+        self
+    }
+
+    /// Allows [unauthenticated](Settings::insecure) peers on other machines.
+    #[must_use]
+    pub fn insecure(mut self) -> Self {
+        self.transport.insecure = true;
+        self
     }
 
     /// Reads a configuration from a TOML file of at most 1 MiB.

@@ -3,7 +3,7 @@
 use super::config::Config;
 use super::error::Error;
 use crate::runtime::transport::Transport;
-use crate::runtime::transport::tcp::Tcp;
+use crate::runtime::transport::tcp::{self, Tcp};
 use serde::{Serialize, de::DeserializeOwned};
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ pub trait TransportSource<W> {
 }
 
 /// The default transport: TCP with the configuration's `transport` settings, bound to the `listen` address or the
-/// node's own. It is unencrypted unless those settings enable TLS.
+/// node's own.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct OverTcp;
 
@@ -25,8 +25,8 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> TransportSource<W> for Ov
     type Transport = Tcp;
 
     async fn open(self, config: &Config) -> Result<Tcp, Error> {
-        let bound = Tcp::bind(config.port()).await;
-        let tcp = bound.map_err(|error| Error::Transport(Arc::new(error)))?;
+        let tcp = Tcp::bind(config.port()).await.map_err(failed)?;
+        config.permit(&tcp).await?;
         Ok(tcp.with_settings(config.transport.clone()))
     }
 }
@@ -38,9 +38,32 @@ pub struct Named<T>(pub(super) T);
 impl<W, T: Transport<W>> TransportSource<W> for Named<T> {
     type Transport = T;
 
-    async fn open(self, _config: &Config) -> Result<T, Error> {
+    async fn open(mut self, config: &Config) -> Result<T, Error> {
+        if let Some(tcp) = self.0.as_tcp() {
+            tcp.settings_mut().adopt_security(&config.transport).map_err(failed)?;
+            tcp.permit(tcp.settings(), config.peer_addresses()).await.map_err(failed)?;
+        }
         Ok(self.0)
     }
+}
+
+impl Config {
+    /// Fails unless the node may listen on `tcp`, and dial its peers.
+    ///
+    /// The transport checks that too, but only after the storage has counted the start. A crash-stop algorithm could
+    /// then not follow the error's advice.
+    pub(in crate::runtime) async fn permit(&self, tcp: &Tcp) -> Result<(), Error> {
+        tcp.permit(&self.transport, self.peer_addresses()).await.map_err(failed)
+    }
+
+    fn peer_addresses(&self) -> Vec<String> {
+        let peers = self.addresses.iter().enumerate().filter(|(id, _)| *id != self.id);
+        peers.map(|(_, address)| address.clone()).collect()
+    }
+}
+
+fn failed(error: tcp::Error) -> Error {
+    Error::Transport(Arc::new(error))
 }
 
 /// A source of the TCP port of a node on the host. Only this crate implements it.

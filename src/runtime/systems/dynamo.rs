@@ -5,7 +5,7 @@
 //! use synod::runtime::{Config, dynamo::Client};
 //!
 //! # async fn example(id: usize) -> Result<(), Box<dyn std::error::Error>> {
-//! let config = Config::new(id, ["10.0.0.1:7400", "10.0.0.2:7400", "10.0.0.3:7400"]);
+//! let config = Config::new(id, ["10.0.0.1:7400", "10.0.0.2:7400", "10.0.0.3:7400"]).secret_file("secret");
 //! let shop = Client::<String, String>::open(Dynamo::new(3, 0..3, (3, 2, 2))?, config, "shop").await?;
 //! let (carts, context) = shop.get("cart".into()).await?;
 //! shop.put("cart".into(), carts.concat() + "tea ", context).await?;

@@ -79,7 +79,7 @@ impl Display for Refusal {
             Refusal::Incarnation => "a later incarnation of the node has been seen",
             Refusal::Slow => "handshake timed out",
             Refusal::Crowded => "too many concurrent handshakes",
-            Refusal::Identity => "TLS authentication failed",
+            Refusal::Identity => "TLS authentication failed; compare the secrets or certificates of both nodes",
             Refusal::Oversized => "message exceeds the size limit",
             Refusal::Malformed => "message cannot be decoded",
             Refusal::Silent => "nothing received within the idle timeout",

@@ -9,6 +9,9 @@
 
 pub(super) mod address;
 pub mod counters;
+// Public for the key-value server alone.
+#[doc(hidden)]
+pub mod loopback;
 pub mod memory;
 pub mod tcp;
 

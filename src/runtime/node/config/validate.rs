@@ -17,6 +17,7 @@ pub fn none(config: &Config, file: Option<&Path>) -> Result<(), ConfigError> {
     let paths = [
         ("data", config.data.as_ref()),
         ("record.directory", config.record.directory.as_ref()),
+        ("transport.secret_file", config.transport.secret_file.as_ref()),
         ("transport.tls.ca", tls.map(|files| &files.ca)),
         ("transport.tls.certificate", tls.map(|files| &files.certificate)),
         ("transport.tls.key", tls.map(|files| &files.key)),

@@ -125,6 +125,7 @@ impl Site {
 
     /// Refuses to create a directory if a peer has evidence that the node had one. Changes nothing.
     pub async fn check_first_start(&self, tcp: &mut Tcp) -> Result<(), Error> {
+        self.config.permit(tcp).await?;
         if self.is_replaceable || self.has_record() || fs::exists(&self.directory.join(disk::FILE)) {
             return Ok(());
         }

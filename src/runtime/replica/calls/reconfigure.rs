@@ -96,6 +96,9 @@ impl<C, O> Replica<C, O> {
         if let Some(reason) = self.objection(id, &role) {
             return Err(Error::Invalid(reason));
         }
+        if let Some(address) = role.address() {
+            self.permit(address).await?;
+        }
         let generation = self.shared.view.borrow().generations.of(id);
         let command = match generation {
             0 => Command::Member(id, role.clone()),
@@ -119,6 +122,15 @@ impl<C, O> Replica<C, O> {
             )),
         };
         Err(Error::Unknown(cause.into()))
+    }
+
+    /// Refuses an address that this replica may not dial, because it could not start again with such a member.
+    pub(crate) async fn permit(&self, address: &str) -> Result<(), Error> {
+        // A simulated network counts as loopback, also for a caller that is outside the replica's simulated process.
+        if self.shared.process.is_some() {
+            return Ok(());
+        }
+        self.shared.transport.permit(&[address.into()]).await.map_err(|error| Error::Invalid(error.to_string()))
     }
 
     /// Fails if the cluster has a reachable majority, and would have none without the vote of replica `id`.

@@ -56,6 +56,7 @@ pub(crate) const HUNG_IN_SNAPSHOT: Tunable<Duration> =
 /// The options that a running replica needs.
 pub(crate) struct Settings {
     pub cluster: String,
+    pub transport: crate::runtime::transport::tcp::Settings,
     pub engine: Engine,
     pub timeout: Duration,
     pub limits: Limits,
@@ -67,6 +68,7 @@ pub(crate) struct Settings {
 
 pub(crate) struct Shared {
     pub id: usize,
+    pub transport: crate::runtime::transport::tcp::Settings,
     pub engine: Engine,
     pub timeout: Duration,
     pub limits: Limits,
@@ -167,6 +169,7 @@ impl Shared {
         let participant = program.participant(&members);
         let shared = Shared {
             id: members.id(),
+            transport: settings.transport,
             engine: settings.engine,
             timeout: settings.timeout,
             limits: settings.limits,

@@ -118,6 +118,8 @@ async fn start_tasks<A: Application>(
     given: Options,
 ) -> Result<(Arc<Inputs<A::Output>>, Arc<Shared>), Error> {
     let mut tcp = Site::bind(&given.config).await?;
+    let dialed = given.contacts().cloned().collect();
+    tcp.permit(&given.config.transport, dialed).await.map_err(|error| node::Error::Transport(Arc::new(error)))?;
     let (machine, options) = if given.may_be_assigned() {
         Box::pin(resolve(machine, &given, &mut tcp)).await?
     } else {

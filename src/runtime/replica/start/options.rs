@@ -77,6 +77,16 @@ impl Options {
         }
     }
 
+    /// Sets the file with the secret that all replicas share; see [`Config::secret_file`].
+    pub fn secret_file(self, file: impl Into<PathBuf>) -> Self {
+        Options { config: self.config.secret_file(file), ..self }
+    }
+
+    /// Allows unauthenticated peers on other machines; see [`Config::insecure`].
+    pub fn insecure(self) -> Self {
+        Options { config: self.config.insecure(), ..self }
+    }
+
     /// Sets the consensus algorithm. The default is Raft.
     ///
     /// With Multi-Paxos the members are fixed, so a lost replica needs a [restore](Self::restore) of the cluster. A
@@ -110,8 +120,8 @@ impl Options {
     ///
     /// The first `open` needs a live majority, and fails with [`Error::Unavailable`] after the
     /// [timeout](Self::timeout). It fails with [`Error::Invalid`], before the members change, if the cluster runs
-    /// another application or a version that this program lacks. Later starts take the ID from the directory. With TLS,
-    /// the certificates of this replica and of the members must be valid for every ID.
+    /// another application or a version that this program lacks. Later starts take the ID from the directory. With
+    /// your own CA, the certificates of this replica and of the members must be valid for every ID.
     pub fn join_through(self, members: impl IntoIterator<Item = impl Into<String>>) -> Self {
         Options { contacts: Some(members.into_iter().map(Into::into).collect()), ..self }
     }
@@ -255,6 +265,7 @@ impl Options {
     pub(crate) fn settings(&self, declared: Declared) -> Settings {
         Settings {
             cluster: self.config.cluster.clone(),
+            transport: self.config.transport.clone(),
             engine: self.engine,
             timeout: self.timeout,
             limits: self.limits,

@@ -61,6 +61,7 @@ use crate::runtime::node::{Builder, Config as NodeConfig, Node};
 use crate::runtime::transport::tcp::Tcp;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use std::sync::Arc;
 use synod_core::runtime::Runnable;
 use tokio::task::JoinHandle;
 
@@ -89,7 +90,7 @@ impl Options {
     }
 
     /// Returns the builder of the process's node, and its port if that is bound already.
-    async fn builder<A: Runnable>(self, actor: A, servers: usize) -> Result<(Builder<A>, Tcp), Error> {
+    async fn builder<A: Runnable>(mut self, actor: A, servers: usize) -> Result<(Builder<A>, Tcp), Error> {
         if self.node.addresses.len() < servers {
             return Err(Error::Addresses { addresses: self.node.addresses.len(), servers });
         }
@@ -98,6 +99,8 @@ impl Options {
             Some(listener) => listener,
             None => crate::runtime::node::hosting::Site::bind(&self.node).await?,
         };
+        let conflict = |error| crate::runtime::node::Error::Transport(Arc::new(error));
+        self.node.transport.adopt_security(tcp.settings()).map_err(conflict)?;
         let tcp = tcp.with_settings(self.node.transport.clone());
         Ok((Node::builder(actor).config(self.node), tcp))
     }

@@ -35,7 +35,7 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for CborTcp 
         addresses: watch::Receiver<Addresses>,
         inbox: mpsc::Sender<Inbound<W>>,
     ) -> Result<impl Outbox<W>, Error> {
-        self.0.start_with(Some(Codec { encode, decode }), identity, addresses, inbox)
+        self.0.start_with(Some(Codec { encode, decode }), identity, addresses, inbox).await
     }
 
     fn counters(&self) -> Arc<Counters> {

@@ -6,14 +6,16 @@ use super::connection::{self, Connection};
 use super::gossip;
 use super::handshake::{self, Failure, Welcome, number};
 use super::peers::{Peer, Shared};
+use super::protection::no_address;
 use super::wire::Opening;
-use crate::runtime::env::net::{TcpStream, lookup_host};
+use crate::runtime::env::net::lookup_host;
 use crate::runtime::transport::Addresses;
 use crate::runtime::transport::counters::{Refusal, worth_telling};
 use serde::de::DeserializeOwned;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::io;
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::sync::watch;
@@ -124,10 +126,10 @@ async fn connect<W>(shared: &Shared<W>, peer: &Peer, target: &str) -> Result<Con
     let late = |_| Failure::from(io::Error::new(io::ErrorKind::TimedOut, "connection attempt timed out"));
     let handshake_timeout = shared.settings.handshake_timeout;
     let addresses = timeout(handshake_timeout, lookup_host(target)).await.map_err(late)??;
-    let mut last = io::Error::new(io::ErrorKind::NotFound, "the host name resolves to no address").into();
+    let mut last = no_address();
     for address in addresses {
-        let attempt = async { greet(shared, peer, TcpStream::connect_to(address).await?).await };
-        match timeout(handshake_timeout, attempt).await.map_err(late).and_then(|answered| answered) {
+        match timeout(handshake_timeout, greet(shared, peer, address)).await.map_err(late).and_then(|answered| answered)
+        {
             Ok(connection) => return Ok(connection),
             Err(failure) => last = failure,
         }
@@ -135,9 +137,8 @@ async fn connect<W>(shared: &Shared<W>, peer: &Peer, target: &str) -> Result<Con
     Err(last)
 }
 
-async fn greet<W>(shared: &Shared<W>, peer: &Peer, stream: TcpStream) -> Result<Connection, Failure> {
-    stream.set_nodelay(true)?;
-    let mut channel = shared.protection.connect(stream, &shared.identity, peer.id).await?;
+async fn greet<W>(shared: &Shared<W>, peer: &Peer, address: SocketAddr) -> Result<Connection, Failure> {
+    let mut channel = shared.protection.connect(address, peer.id).await?;
     let opening = Opening::Peer { greeting: shared.greeting(peer.id), incarnation: shared.incarnation() };
     let Welcome { incarnation, is_introduced } =
         handshake::open(&mut channel.stream, &shared.identity.cluster, opening, peer.id, shared.host()).await?;

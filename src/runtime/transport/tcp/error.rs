@@ -1,5 +1,6 @@
 //! Startup errors of the TCP transport.
 
+use crate::runtime::transport::loopback::Remote;
 use std::error;
 use std::fmt::{self, Display, Formatter};
 use std::io;
@@ -24,6 +25,21 @@ pub enum Error {
     Cluster {
         /// The name.
         name: String,
+    },
+    /// The node would listen on or dial an address other than loopback without authenticating its peers.
+    #[non_exhaustive]
+    Unauthenticated {
+        /// A clause that names the address.
+        reason: String,
+    },
+    /// The file with the shared secret cannot be read, or has no strong secret.
+    #[cfg(feature = "nodes-tls")]
+    #[non_exhaustive]
+    Secret {
+        /// The file.
+        file: std::path::PathBuf,
+        /// What is wrong with it. It never quotes the file.
+        reason: String,
     },
     /// The cluster name is not valid in a certificate's DNS name.
     #[cfg(feature = "nodes-tls")]
@@ -53,6 +69,22 @@ impl Display for Error {
             Error::Bind { address, source } => write!(f, "cannot listen on {address}: {source}"),
             Error::Settings { rule } => write!(f, "invalid transport settings: {rule}"),
             Error::Cluster { name } => write!(f, "cluster name {name:?} must be 1 to 200 bytes long"),
+            Error::Unauthenticated { reason } => {
+                let feature = if cfg!(feature = "nodes-tls") { "" } else { "enable Synod's feature `nodes-tls` and " };
+                write!(
+                    f,
+                    "{reason}, and peers are not authenticated; {feature}give all nodes the same secret_file, made \
+                     with `openssl rand -hex 32 > FILE`, or set insecure = true (both are keys of [transport], and \
+                     methods of the options)"
+                )
+            }
+            #[cfg(feature = "nodes-tls")]
+            Error::Secret { file, reason } => write!(
+                f,
+                "cannot use secret_file {}: {reason}; copy the cluster's secret there, or create one for all nodes \
+                 with `openssl rand -hex 32 > FILE`",
+                file.display()
+            ),
             #[cfg(feature = "nodes-tls")]
             Error::Name { name } => {
                 write!(
@@ -69,13 +101,19 @@ impl Display for Error {
     }
 }
 
+impl From<Remote> for Error {
+    fn from(remote: Remote) -> Self {
+        Error::Unauthenticated { reason: remote.to_string() }
+    }
+}
+
 impl error::Error for Error {
     fn source(&self) -> Option<&(dyn error::Error + 'static)> {
         match self {
             Error::Bind { source, .. } => Some(source),
-            Error::Settings { .. } | Error::Cluster { .. } => None,
+            Error::Settings { .. } | Error::Cluster { .. } | Error::Unauthenticated { .. } => None,
             #[cfg(feature = "nodes-tls")]
-            Error::Name { .. } => None,
+            Error::Name { .. } | Error::Secret { .. } => None,
             #[cfg(feature = "nodes-tls")]
             Error::Pem { source, .. } => Some(source),
             #[cfg(feature = "nodes-tls")]

@@ -14,7 +14,6 @@ use super::introduction;
 use super::peers::{Peer, Shared};
 use super::storage_ids::Known;
 use super::wire::{Answer, Greeting, Opening};
-use crate::runtime::env::net::TcpStream;
 use stateright::actor::Id;
 use tokio::time::{sleep, timeout};
 
@@ -58,8 +57,7 @@ pub(super) async fn while_disconnected<W>(shared: &Shared<W>, peer: &Peer) {
 
 async fn dial<W>(shared: &Shared<W>, known: &Known, peer: &Peer) -> Result<(), Failure> {
     let address = peer.address.borrow().clone();
-    let stream = TcpStream::connect(&address).await?;
-    let mut stream = shared.protection.connect(stream, &shared.identity, peer.id).await?.stream;
+    let mut stream = shared.protection.dial(&address, peer.id).await?.stream;
     let opening = Opening::Query { greeting: shared.greeting(peer.id), store: known.store };
     match handshake::open(&mut stream, &shared.identity.cluster, opening, peer.id, shared.host()).await {
         Err(Failure::Connected) => {

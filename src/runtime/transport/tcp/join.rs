@@ -1,7 +1,7 @@
 //! Requests from a node that has no ID yet. A connection carries one request and its response, which the hosts encode.
 //!
-//! The caller sends [`Opening::Join`]. With TLS, both sides must have a certificate that is valid for every ID. They
-//! prove that for the highest one.
+//! The caller sends [`Opening::Join`]. With TLS, both sides must have a certificate that is valid for every ID, as one
+//! from the shared secret is. They prove that for the highest ID.
 
 use super::channel::{Proof, Stream};
 use super::handshake::{self, Failure};
@@ -9,7 +9,6 @@ use super::peers::Shared;
 use super::wire::{Answer, Opening};
 use super::{Settings, Tcp, introduction};
 use crate::quorum::ProcessSet;
-use crate::runtime::env::net::TcpStream;
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
 use tokio::time::timeout;
@@ -31,10 +30,9 @@ impl Tcp {
         request: &[u8],
     ) -> Result<Vec<u8>, String> {
         let identity = Identity { cluster: cluster.into(), node: HIGHEST_ID.into(), incarnation: 0 };
-        let protection = super::protection(settings, &identity).map_err(|error| error.to_string())?;
+        let protection = super::Protection::new(settings, &identity).map_err(|error| error.to_string())?;
         let exchange = async {
-            let stream = TcpStream::connect(address).await?;
-            let stream = &mut protection.connect(stream, &identity, identity.node).await?.stream;
+            let stream = &mut protection.dial(address, identity.node).await?.stream;
             if let Answer::Refused(why) = handshake::ask(stream, cluster, Opening::Join).await? {
                 return Err(Failure::RefusedByPeer(why));
             }

@@ -93,7 +93,6 @@ struct Met {
 
 /// Identifies the remote node, and replies.
 async fn meet<W>(shared: &Shared<W>, stream: TcpStream) -> Result<Met, Failure> {
-    stream.set_nodelay(true)?;
     let Channel { mut stream, proof } = shared.protection.accept(stream).await?;
     match recognise(shared, &mut stream, &proof).await {
         Ok(Caller::Answered) => Err(Failure::Connected),

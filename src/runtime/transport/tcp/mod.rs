@@ -27,8 +27,9 @@
 //! rolled back. Such nodes can also [exchange their views of the membership](PeerRegistry::membership) while they are
 //! not connected.
 //!
-//! Without TLS, anyone who can reach the port and knows the cluster name and IDs can impersonate any node and read its
-//! messages. Expose the port only to a trusted network.
+//! **Authentication.** A node without a [secret](Settings::secret_file) or [certificates](Settings::tls) stays on
+//! loopback, unless it is declared [insecure](Settings::insecure). It does not start with any other address, and does
+//! not dial one that it learns later.
 //!
 //! ```
 //! use synod::runtime::transport::{Identity, Inbound, Outbox, Transport, tcp::Tcp};
@@ -81,11 +82,14 @@ mod join;
 mod listen;
 mod outbox;
 mod peers;
+mod protection;
 mod queue;
 mod receive;
 #[cfg(feature = "nodes-tls")]
 mod reloading;
 mod rollback;
+#[cfg(feature = "nodes-tls")]
+mod secret;
 mod send;
 mod settings;
 #[cfg(feature = "nodes-tls")]
@@ -93,10 +97,12 @@ pub mod tls;
 mod wire;
 
 pub(in crate::runtime) use cbor::CborTcp;
+pub(in crate::runtime) use channel::Stream;
 pub use error::Error;
 pub use fingerprints::Fingerprints;
 pub use handshake::VERSION;
 pub(in crate::runtime) use introduction::{Introductions, JoinHandler};
+pub(in crate::runtime) use protection::Protection;
 pub use settings::{Settings, TlsFiles};
 pub use storage_ids::{PeerRegistry, StoreNumber};
 pub(in crate::runtime) use wire::START_TIMES;
@@ -104,7 +110,6 @@ pub(in crate::runtime) use wire::START_TIMES;
 use super::{Addresses, Counters, Identity, Inbound, Outbox, Transport};
 use crate::runtime::env;
 use crate::runtime::env::net::TcpListener;
-use channel::Protection;
 use outbox::TcpOutbox;
 use peers::Shared;
 use serde::{Serialize, de::DeserializeOwned};
@@ -176,7 +181,7 @@ impl Tcp {
         }
     }
 
-    /// Sets the limits and timeouts.
+    /// Sets the limits, timeouts and credentials.
     #[must_use]
     pub fn with_settings(mut self, settings: Settings) -> Self {
         self.settings = settings;
@@ -187,7 +192,11 @@ impl Tcp {
         &self.settings
     }
 
-    /// Requires TLS, with these certificates instead of any that the [`Settings`] name. They are not reloaded.
+    pub(in crate::runtime) fn settings_mut(&mut self) -> &mut Settings {
+        &mut self.settings
+    }
+
+    /// Requires TLS, with these certificates instead of the credentials in the [`Settings`]. They are not reloaded.
     #[cfg(feature = "nodes-tls")]
     #[must_use]
     pub fn with_tls(mut self, tls: tls::Tls) -> Self {
@@ -195,7 +204,7 @@ impl Tcp {
         self
     }
 
-    fn start_with<W: DeserializeOwned + Send + 'static>(
+    async fn start_with<W: DeserializeOwned + Send + 'static>(
         self,
         codec: Option<cbor::Codec<W>>,
         identity: Identity,
@@ -206,6 +215,9 @@ impl Tcp {
         if identity.cluster.is_empty() || identity.cluster.len() > handshake::NAME_LIMIT {
             return Err(Error::Cluster { name: identity.cluster });
         }
+        let known = addresses.borrow().clone();
+        let peers = known.into_iter().filter(|(id, _)| *id != identity.node).map(|(_, address)| address);
+        self.permit(&self.settings, peers.collect()).await?;
         let protection = self.protection(&identity)?;
         let end = CancellationToken::new();
         let shared =
@@ -226,25 +238,24 @@ impl Tcp {
         Ok(outbox)
     }
 
+    /// Fails unless `settings` allow a node to listen on this port, and to dial `peers`.
+    pub(in crate::runtime) async fn permit(&self, settings: &Settings, mut peers: Vec<String>) -> Result<(), Error> {
+        #[cfg(feature = "nodes-tls")]
+        if self.tls.is_some() {
+            return Ok(());
+        }
+        settings.check_secret()?;
+        peers.insert(0, self.address.to_string());
+        settings.permit(&peers).await
+    }
+
     fn protection(&self, identity: &Identity) -> Result<Protection, Error> {
         #[cfg(feature = "nodes-tls")]
         if let Some(tls) = &self.tls {
-            return Ok(Protection::Tls(tls::Reloading::fixed(tls.secure(identity)?)));
+            return Protection::fixed(tls, identity);
         }
-        protection(&self.settings, identity)
+        Protection::new(&self.settings, identity)
     }
-}
-
-/// Returns the connection security that the settings select.
-fn protection(settings: &Settings, identity: &Identity) -> Result<Protection, Error> {
-    #[cfg(feature = "nodes-tls")]
-    if let Some(TlsFiles { ca, certificate, key }) = settings.tls.clone() {
-        let (files, identity) = (vec![ca.clone(), certificate.clone(), key.clone()], identity.clone());
-        let load = move || tls::Tls::load(&ca, &certificate, &key)?.secure(&identity);
-        return Ok(Protection::Tls(tls::Reloading::start(files, load)?));
-    }
-    let _ = (settings, identity);
-    Ok(Protection::None)
 }
 
 impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for Tcp {
@@ -256,7 +267,7 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for Tcp {
         addresses: watch::Receiver<Addresses>,
         inbox: mpsc::Sender<Inbound<W>>,
     ) -> Result<impl Outbox<W>, Error> {
-        self.start_with(None, identity, addresses, inbox)
+        self.start_with(None, identity, addresses, inbox).await
     }
 
     fn counters(&self) -> Arc<Counters> {

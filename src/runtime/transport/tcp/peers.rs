@@ -2,9 +2,10 @@
 
 use super::Settings;
 use super::cbor::Codec;
-use super::channel::{Protection, Stream};
+use super::channel::Stream;
 use super::handshake::{Failure, number};
 use super::intake::Intake;
+use super::protection::Protection;
 use super::queue::Queue;
 use super::storage_ids::Known;
 use super::wire::Incarnation;

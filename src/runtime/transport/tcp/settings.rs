@@ -2,11 +2,12 @@
 
 use super::Error;
 use super::frame::HEADER;
+use crate::runtime::transport::loopback::find_remote;
 use serde::{Deserialize, Serialize};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// The limits and timeouts of the TCP transport. They should match on all nodes of a cluster.
+/// The limits, timeouts and credentials of the TCP transport. They should match on all nodes of a cluster.
 ///
 /// In a configuration file, durations are whole milliseconds, and omitted settings have their defaults.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,11 +41,27 @@ pub struct Settings {
     /// The maximum delay before reconnecting. The default is 2 s.
     #[serde(with = "milliseconds")]
     pub backoff_limit: Duration,
-    /// The certificates for mutual TLS. Without them, traffic is unencrypted. A program built without the `tls` feature
-    /// refuses to start if they are set.
+    /// A file with the secret that all nodes share, which `openssl rand -hex 32` creates. The nodes derive certificates
+    /// from it, and use mutual TLS. It needs the feature `nodes-tls`.
+    ///
+    /// A secret has at least 64 hexadecimal digits. The file may have several, one on each line: the node proves the
+    /// first, and accepts all. It is read again whenever it changes. Every holder of a secret can act as any node.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub secret_file: Option<PathBuf>,
+    /// Certificates for mutual TLS that bind each node to its ID, instead of `secret_file`. They need the feature
+    /// `nodes-tls`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tls: Option<TlsFiles>,
+    /// Whether the node may talk to other machines without authentication or encryption. Anyone who reaches its port
+    /// can then read and change the cluster's data. The default is `false`.
+    ///
+    /// With `secret_file`, the node uses TLS where the peer has it, and plaintext otherwise. That lets a running
+    /// cluster adopt a secret. With `tls`, peers are always authenticated.
+    pub insecure: bool,
 }
+
+/// The minimum length of a secret, in hexadecimal digits.
+pub(super) const SECRET_DIGITS: usize = 64;
 
 /// The paths of a node's PEM files, which are read when the transport starts and whenever they change. The `tls`
 /// module describes their contents.
@@ -72,7 +89,9 @@ impl Default for Settings {
             write_timeout: Duration::from_secs(10),
             backoff: Duration::from_millis(50),
             backoff_limit: Duration::from_secs(2),
+            secret_file: None,
             tls: None,
+            insecure: false,
         }
     }
 }
@@ -85,6 +104,51 @@ impl Settings {
     /// Returns [`Error::Settings`] for the first setting that is out of range.
     pub fn check(&self) -> Result<(), Error> {
         self.violation().map_or(Ok(()), |(rule, _)| Err(Error::Settings { rule }))
+    }
+
+    /// Returns whether the node has a secret or certificates. Public for the key-value server alone.
+    #[doc(hidden)]
+    pub fn has_credentials(&self) -> bool {
+        self.secret_file.is_some() || self.tls.is_some()
+    }
+
+    /// Validates the settings, and the file that `secret_file` names. Public for the key-value server alone.
+    #[doc(hidden)]
+    pub fn check_secret(&self) -> Result<(), Error> {
+        self.check()?;
+        #[cfg(feature = "nodes-tls")]
+        if let Some(file) = &self.secret_file {
+            super::secret::load(file)?;
+        }
+        Ok(())
+    }
+
+    /// Takes `secret_file`, `tls` and `insecure` from `other`, if it sets any. A node may have settings both in its
+    /// configuration and on its port, and neither must turn off the other's TLS.
+    pub(in crate::runtime) fn adopt_security(&mut self, other: &Settings) -> Result<(), Error> {
+        if self.is_confined() {
+            self.secret_file.clone_from(&other.secret_file);
+            self.tls.clone_from(&other.tls);
+            self.insecure = other.insecure;
+        }
+        let agrees = self.secret_file == other.secret_file && self.tls == other.tls && self.insecure == other.insecure;
+        if agrees || other.is_confined() {
+            return Ok(());
+        }
+        Err(Error::Settings { rule: "a bound port and the configuration must agree on secret_file, tls and insecure" })
+    }
+
+    /// Returns whether the node must stay on loopback.
+    pub(in crate::runtime) fn is_confined(&self) -> bool {
+        !self.has_credentials() && !self.insecure
+    }
+
+    /// Fails unless a node with these settings may listen on or dial all of these addresses.
+    pub(in crate::runtime) async fn permit(&self, addresses: &[String]) -> Result<(), Error> {
+        if !self.is_confined() {
+            return Ok(());
+        }
+        find_remote(addresses).await.map_or(Ok(()), |remote| Err(remote.into()))
     }
 
     /// Returns the first rule that the settings break, and the values that break it.
@@ -110,13 +174,23 @@ impl Settings {
             ("backoff must be greater than 0", "0".into())
         } else if backoff_limit < backoff {
             ("backoff_limit must be at least backoff", format!("{backoff_limit:?} and {backoff:?}"))
-        } else if self.tls.is_some() && cfg!(not(feature = "nodes-tls")) {
-            ("tls requires a program built with the feature `tls`", "a build without it".into())
+        } else if self.secret_file.as_deref().is_some_and(is_secret) {
+            // Any later error would print the path.
+            ("secret_file must be the path of a file", "what looks like the secret itself".into())
+        } else if self.secret_file.is_some() && self.tls.is_some() {
+            ("only one of secret_file and tls may be set", "both".into())
+        } else if self.has_credentials() && cfg!(not(feature = "nodes-tls")) {
+            ("secret_file and tls require a program built with the feature `nodes-tls`", "a build without it".into())
         } else {
             return None;
         };
         Some((rule, found))
     }
+}
+
+fn is_secret(path: &Path) -> bool {
+    let bytes = path.as_os_str().as_encoded_bytes().trim_ascii();
+    bytes.len() >= SECRET_DIGITS && bytes.iter().all(u8::is_ascii_hexdigit)
 }
 
 /// Durations as whole numbers of milliseconds.

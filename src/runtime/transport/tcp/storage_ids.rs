@@ -9,7 +9,6 @@ use super::peers::Shared;
 use super::wire::{Greeting, Incarnation, Opening};
 use super::{Error, Fingerprints, Introductions, Tcp};
 use crate::runtime::env::invariant;
-use crate::runtime::env::net::TcpStream;
 use crate::runtime::store::{History, Moment};
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
@@ -215,7 +214,7 @@ impl Tcp {
     ///
     /// # Errors
     ///
-    /// Returns an error if the certificates in `settings` are unusable.
+    /// Returns an error if `settings` are invalid, or their credentials are unusable.
     pub async fn knows_another(
         settings: &super::Settings,
         (cluster, node): (&str, Id),
@@ -224,10 +223,9 @@ impl Tcp {
         reply_timeout: Duration,
     ) -> Result<bool, Error> {
         let identity = Identity { cluster: cluster.to_owned(), node, incarnation: 0 };
-        let protection = super::protection(settings, &identity)?;
+        let protection = super::Protection::new(settings, &identity)?;
         let asked = async {
-            let stream = TcpStream::connect(address).await?;
-            let mut channel = protection.connect(stream, &identity, peer).await?;
+            let mut channel = protection.dial(address, peer).await?;
             let opening = Opening::Query { greeting: handshake::greeting(node, peer), store };
             handshake::open(&mut channel.stream, cluster, opening, peer, None).await
         };

@@ -1,6 +1,9 @@
 //! Mutual TLS (version 1.3 only), which authenticates nodes and encrypts their traffic.
 //!
-//! Each node needs a certificate that is signed by the cluster's CA and is valid for both client and server
+//! With a [shared secret](super::Settings::secret_file), the nodes derive their certificates themselves. The items of
+//! this module are for certificates from your own CA, which keep one node from acting as another.
+//!
+//! Each node then needs a certificate that is signed by that CA and is valid for both client and server
 //! authentication. Its subject alternative names must include the DNS name that [`certificate_name`] returns, such as
 //! `node-3.dairy` for node 3 of the cluster `dairy`. Only the holder of that certificate's key can connect as node 3,
 //! or accept connections as node 3. Do not issue a wildcard certificate: it would be valid for every node.
@@ -16,9 +19,10 @@ pub use super::expiry::export_expiry;
 pub use super::reloading::Reloading;
 
 use super::Error;
+use super::channel::{Channel, Proof, Stream};
 use super::expiry::{expiry, export};
 use super::handshake::{Failure, number};
-use crate::runtime::env::net::TcpStream;
+use super::secret::{self, Derived};
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
 use stateright::actor::Id;
@@ -111,22 +115,30 @@ impl Tls {
         if ServerName::try_from(name.as_str()).is_err() {
             return Err(Error::Name { name });
         }
-        let [authorities_name, chain_name, _] = &self.names;
+        let [_, chain_name, _] = &self.names;
         if !self.chain.first().is_some_and(|own| names(own, identity, identity.node)) {
             return Err(unusable(format!("{chain_name} is not valid for {name}")));
         }
+        let secured = self.configure(Some(identity.cluster.clone()))?;
+        let cluster = &identity.cluster;
+        let node = usize::from(identity.node);
+        export_expiry(cluster, node, "peer", &self.chain);
+        // During a rotation, the file also holds the CA that is being retired.
+        export(cluster, node, "peer_ca", self.authorities.iter().filter_map(expiry).max());
+        Ok(secured)
+    }
+
+    fn configure(&self, cluster: Option<String>) -> Result<Secured, Error> {
+        let [authorities_name, ..] = &self.names;
         let mut authorities = RootCertStore::empty();
         for authority in &self.authorities {
             let foreign = |error| unusable(format!("{authorities_name}: {error}"));
             authorities.add(authority.clone()).map_err(foreign)?;
         }
         let authorities = Arc::new(authorities);
-        let (server, client) = (self.server(authorities.clone())?, self.client(authorities)?);
-        let (cluster, node) = (&identity.cluster, usize::from(identity.node));
-        export_expiry(cluster, node, "peer", &self.chain);
-        // During a rotation, the file also holds the CA that is being retired.
-        export(cluster, node, "peer_ca", self.authorities.iter().filter_map(expiry).max());
-        Ok(Secured { acceptor: TlsAcceptor::from(Arc::new(server)), connector: TlsConnector::from(Arc::new(client)) })
+        let acceptor = TlsAcceptor::from(Arc::new(self.server(authorities.clone())?));
+        let connector = TlsConnector::from(Arc::new(self.client(authorities)?));
+        Ok(Secured { acceptor, connector, cluster })
     }
 
     fn server(&self, authorities: Arc<RootCertStore>) -> Result<ServerConfig, Error> {
@@ -180,6 +192,8 @@ fn unusable(source: impl Into<Box<dyn std::error::Error + Send + Sync>>) -> Erro
 pub(super) struct Secured {
     acceptor: TlsAcceptor,
     connector: TlsConnector,
+    /// The cluster name, if each certificate names IDs. Those from a secret are valid for all.
+    cluster: Option<String>,
 }
 
 impl Debug for Secured {
@@ -188,31 +202,31 @@ impl Debug for Secured {
     }
 }
 
-/// A connection, and the certificate of its other side.
-pub(super) type Authenticated = (TlsStream<TcpStream>, CertificateDer<'static>);
-
 impl Secured {
-    /// Accepts a connection. The caller must still check the remote node's ID against its certificate.
-    pub(super) async fn accept(&self, stream: TcpStream) -> Result<Authenticated, Failure> {
-        let stream = self.acceptor.accept(stream).await.map_err(failure)?;
-        let certificates = stream.get_ref().1.peer_certificates();
-        let own = certificates.and_then(<[_]>::first).ok_or(Failure::Refused(Refusal::Identity))?.clone();
-        Ok((stream.into(), own))
+    /// Builds the configurations from the secrets in `file`.
+    pub(super) fn from_secret(file: &Path) -> Result<Self, Error> {
+        let Derived { authorities, certificate, key } = secret::load(file)?;
+        let names = ["the derived CA", "the derived certificate", "its key"].map(str::to_owned);
+        Tls { authorities, chain: vec![certificate], key, names }.configure(None)
     }
 
-    /// Connects, and fails unless the remote side is `peer`.
-    pub(super) async fn connect(
-        &self,
-        stream: TcpStream,
-        identity: &Identity,
-        peer: Id,
-    ) -> Result<Authenticated, Failure> {
-        let name = certificate_name(&identity.cluster, peer);
+    /// Accepts a connection. The caller must still check the remote node's ID against the proof.
+    pub(super) async fn accept(&self, stream: Box<dyn Stream>) -> Result<Channel, Failure> {
+        self.channel(self.acceptor.accept(stream).await.map_err(failure)?.into())
+    }
+
+    /// Connects, and fails unless the remote side may be `peer`.
+    pub(super) async fn connect(&self, stream: Box<dyn Stream>, peer: Id) -> Result<Channel, Failure> {
+        let name = self.cluster.as_ref().map_or(secret::MEMBER.into(), |cluster| certificate_name(cluster, peer));
         let name = ServerName::try_from(name).map_err(|_| Failure::Refused(Refusal::Identity))?;
-        let stream = self.connector.connect(name, stream).await.map_err(failure)?;
+        self.channel(self.connector.connect(name, stream).await.map_err(failure)?.into())
+    }
+
+    fn channel(&self, stream: TlsStream<Box<dyn Stream>>) -> Result<Channel, Failure> {
         let certificates = stream.get_ref().1.peer_certificates();
-        let own = certificates.and_then(<[_]>::first).ok_or(Failure::Refused(Refusal::Identity))?.clone();
-        Ok((stream.into(), own))
+        let own = certificates.and_then(<[_]>::first).ok_or(Failure::Refused(Refusal::Identity))?;
+        let proof = if self.cluster.is_some() { Proof::Certificate(own.clone()) } else { Proof::AnyId };
+        Ok(Channel { stream: Box::new(stream), proof })
     }
 }
 

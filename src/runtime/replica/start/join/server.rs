@@ -56,6 +56,9 @@ async fn serve<O>(replica: &Replica<(), O>, request: Request) -> Result<Membersh
         Request::Join { reuses_ids: false, .. } => return Err(Error::Invalid(Refusal::OLD_RELEASE.into())),
         Request::Join { join, .. } => {
             objection(replica, &join).map(Error::Invalid).map_or(Ok(()), Err)?;
+            if let Err(error) = replica.permit(&join.address).await {
+                return Ok(Membership { refusal: Some(error.to_string()), ..membership(shared) });
+            }
             match command_for(shared, join) {
                 Ok(command) => _ = replica.call(Action::Propose(command)).await?,
                 Err(Error::Invalid(reason)) => {
