@@ -3,7 +3,7 @@
 use super::chunk_file::{ChunkFile, is_damage, is_unreadable};
 use super::clock::Clocks;
 use super::error::at;
-use super::flow::{self, Call, PUSH_BYTES_MAX, Peers, Piece, STILL_RECEIVING, within};
+use super::flow::{self, Call, Connection, Listener, PUSH_BYTES_MAX, Peers, Piece, STILL_RECEIVING, within};
 use super::progress::Progress;
 use super::replicas::{PIECE, Replicas, Work, unless_full};
 use super::staging::{Staged, Staging};
@@ -20,9 +20,6 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 use std::{fs, io};
-use tokio::io::AsyncWriteExt;
-use tokio::net::tcp::{ReadHalf, WriteHalf};
-use tokio::net::{TcpListener, TcpStream};
 use tokio::task::{JoinSet, spawn_blocking};
 
 pub(super) struct ChunkServer {
@@ -43,13 +40,23 @@ struct Troubles {
     full: Option<Instant>,
 }
 
+type ReadHalf<'a> = tokio::io::ReadHalf<&'a mut Connection>;
+type WriteHalf<'a> = tokio::io::WriteHalf<&'a mut Connection>;
 type Queued = (Task, Option<Staged>);
 
 impl ChunkServer {
-    pub async fn open(cluster: &Cluster, node: NodeHandle, clock: Clocks, path: PathBuf) -> io::Result<Arc<Self>> {
+    pub async fn open(
+        cluster: &Cluster,
+        node: NodeHandle,
+        clock: Clocks,
+        peers: Peers,
+        path: PathBuf,
+    ) -> io::Result<Arc<Self>> {
         let Cluster { settings, capacity, scrub_rate, .. } = *cluster;
         let (replicas, found) = spawn_blocking(move || Replicas::open(path, capacity)).await??;
-        let (peers, staging, replicas, troubles) = (cluster.peers(), Staging::new(), replicas.into(), Mutex::default());
+        let staging = Staging::new();
+        let replicas = replicas.into();
+        let troubles = Mutex::default();
         let server = ChunkServer { node, settings, scrub_rate, clock, peers, staging, replicas, troubles };
         server.report_conditions().await;
         server.request(Request::Found(found)).await;
@@ -65,10 +72,11 @@ impl ChunkServer {
     }
 
     /// Runs until the node stops. If the disk fails, it stops the node, so that the master replaces its replicas.
-    pub async fn run(self: Arc<Self>, listener: TcpListener) -> io::Result<()> {
+    pub async fn run(self: Arc<Self>, listener: Listener) -> io::Result<()> {
+        let server = self.clone();
         let result = tokio::select! {
             result = self.execute_tasks() => result,
-            never = flow::listen(listener, |stream| self.clone().serve(stream)) => match never {},
+            never = flow::listen(listener, move |stream| server.serve(stream)) => match never {},
             never = self.keep_reporting() => match never {},
             never = self.scrub() => match never {},
         };
@@ -205,12 +213,13 @@ impl ChunkServer {
         }
     }
 
-    async fn serve(self: Arc<Self>, mut stream: TcpStream) -> io::Result<()> {
+    async fn serve(self: Arc<Self>, mut stream: Connection) -> io::Result<()> {
         loop {
             let call = flow::receive(&mut stream).await?;
             match call {
                 Call::Push { data, bytes, checksum, chain } if bytes as usize <= PUSH_BYTES_MAX => {
-                    let ((mut reader, mut writer), progress) = (stream.split(), Progress::default());
+                    let (mut reader, mut writer) = tokio::io::split(&mut stream);
+                    let progress = Progress::default();
                     let is_stored = tokio::select! {
                         result = self.receive_push(&mut reader, data, (bytes, checksum), &chain, &progress) => result?,
                         error = self.report_progress(&mut writer, &progress) => return Err(error),
@@ -250,7 +259,7 @@ impl ChunkServer {
             Some((&server, rest)) => {
                 let mut next =
                     self.peers.call(server, &Call::Push { data, bytes, checksum, chain: rest.to_vec() }).await?;
-                let (mut reader, writer) = next.split();
+                let (mut reader, writer) = tokio::io::split(&mut next);
                 let relay = receive_piecewise(stream, bytes, checksum, Some(writer), progress);
                 let received = tokio::try_join!(relay, flow::receive_outcome(&mut reader, progress))?;
                 self.peers.release(server, next);
@@ -285,7 +294,7 @@ impl ChunkServer {
 
     async fn send_range(
         &self,
-        stream: &mut TcpStream,
+        stream: &mut Connection,
         replica: (Handle, Version),
         mut range: Range<usize>,
     ) -> io::Result<()> {
@@ -296,7 +305,7 @@ impl ChunkServer {
                 return Ok(());
             }
             range.start += piece.len();
-            within(self.settings.deadline, stream.write_all(&buffer[piece])).await?;
+            within(self.settings.deadline, flow::send_data(stream, &buffer[piece])).await?;
         }
         flow::send(stream, &None::<Piece>).await
     }
@@ -336,7 +345,7 @@ async fn receive_piecewise(
         flow::receive_data(stream, &mut buffer, (bytes as usize - start).min(PIECE / 16), progress).await?;
         hasher.update(&buffer[start..]);
         if let Some(next) = &mut next {
-            next.write_all(&buffer[start..]).await?;
+            flow::send_data(next, &buffer[start..]).await?;
         }
     }
     Ok((hasher.finalize() == checksum).then_some(buffer))

@@ -5,6 +5,7 @@ use super::progress::Progress;
 use super::{Cluster, Error, File, NodeHandle, RecordId, micros, request};
 use crate::replication::gfs::client::{Indication, Operation, Request};
 use crate::replication::gfs::{self, Access, Answer, Attempt, LIST_MAX, Location, Metadata, Query, Settings};
+use crate::runtime::transport::tcp::Protection;
 use crate::stack::Either;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -83,7 +84,7 @@ async fn dispatch(node: NodeHandle, open: Arc<Open>) {
 impl Client {
     // `inline` leaves the code of the tasks to the programs that use GFS.
     #[inline]
-    pub(super) fn new(cluster: &Cluster, node: NodeHandle, user: u32) -> Self {
+    pub(super) fn new(cluster: &Cluster, node: NodeHandle, user: u32, protection: Arc<Protection>) -> Self {
         let (open, mut dispatcher, status) = (Arc::<Open>::default(), JoinSet::new(), node.status());
         dispatcher.spawn(dispatch(node.clone(), open.clone()));
         Client(Arc::new(Shared {
@@ -91,8 +92,8 @@ impl Client {
             identity: (status.id as u32, micros()),
             user,
             settings: cluster.settings,
-            servers: cluster.peers(),
-            shadows: cluster.shadow_peers(),
+            servers: cluster.peers(protection.clone()),
+            shadows: cluster.shadow_peers(protection),
             numbers: AtomicU64::new(0),
             turns: Semaphore::new(OPERATIONS_MAX),
             open,

@@ -4,8 +4,12 @@ use super::Error;
 use super::flow::Peers;
 use crate::replication::gfs::Settings;
 use crate::runtime::store::Owner;
+use crate::runtime::transport::Identity;
+use crate::runtime::transport::tcp::{self, Protection};
 use stateright::actor::Id;
 use std::iter;
+use std::path::PathBuf;
+use std::sync::Arc;
 
 /// The largest number of masters and shadows together.
 const GROUP_MAX: usize = 64;
@@ -48,6 +52,7 @@ pub struct Cluster {
     pub(super) capacity: u64,
     pub(super) scrub_rate: u64,
     pub(super) found: Option<bool>,
+    pub(super) transport: tcp::Settings,
 }
 
 impl Cluster {
@@ -55,7 +60,19 @@ impl Cluster {
     pub fn new(name: impl Into<String>, settings: Settings) -> Self {
         let (masters, shadows, chunk_servers, clients) = Default::default();
         let (name, capacity, scrub_rate) = (name.into(), u64::MAX, 4 << 20);
-        Cluster { name, settings, masters, shadows, chunk_servers, clients, capacity, scrub_rate, found: None }
+        let transport = tcp::Settings::default();
+        Cluster {
+            name,
+            settings,
+            masters,
+            shadows,
+            chunk_servers,
+            clients,
+            capacity,
+            scrub_rate,
+            found: None,
+            transport,
+        }
     }
 
     /// Sets the replicas of the master. It works while a majority of them is up.
@@ -96,6 +113,25 @@ impl Cluster {
         Cluster { found: Some(is_first_start), ..self }
     }
 
+    /// Sets the file with the [secret](tcp::Settings::secret_file) that all nodes share, for mutual TLS on both ports.
+    /// A cluster needs it unless all its addresses are loopback.
+    pub fn secret_file(mut self, file: impl Into<PathBuf>) -> Self {
+        self.transport.secret_file = Some(file.into());
+        self
+    }
+
+    /// Allows [unauthenticated](tcp::Settings::insecure) nodes on other machines.
+    pub fn insecure(mut self) -> Self {
+        self.transport.insecure = true;
+        self
+    }
+
+    /// Returns the protection of a node's data connections.
+    pub(super) fn protection(&self, node: usize) -> Result<Arc<Protection>, Error> {
+        let identity = Identity { cluster: self.name.clone(), node: node.into(), incarnation: 0 };
+        Ok(Arc::new(Protection::new(&self.transport, &identity)?))
+    }
+
     pub(super) fn addresses(&self) -> impl Iterator<Item = &Address> {
         self.masters.iter().chain(&self.shadows).chain(&self.chunk_servers).chain(&self.clients)
     }
@@ -122,16 +158,16 @@ impl Cluster {
 
     /// Returns the shadows, numbered from 0.
     #[inline]
-    pub(super) fn shadow_peers(&self) -> Peers {
+    pub(super) fn shadow_peers(&self, protection: Arc<Protection>) -> Peers {
         let addresses = self.shadows.iter().map(|address| address.data.clone());
-        Peers::new(iter::zip((0..).map(Id::from), addresses).collect(), self.settings.timeout / 3)
+        Peers::new(iter::zip((0..).map(Id::from), addresses).collect(), self.settings.timeout / 3, protection)
     }
 
     /// Returns the masters other than `node`.
     #[inline]
-    pub(super) fn master_peers(&self, node: usize) -> Peers {
+    pub(super) fn master_peers(&self, node: usize, protection: Arc<Protection>) -> Peers {
         let addresses = iter::zip((0..).map(Id::from), self.masters.iter().map(|address| address.data.clone()));
-        Peers::new(addresses.filter(|(id, _)| *id != node.into()).collect(), self.settings.timeout)
+        Peers::new(addresses.filter(|(id, _)| *id != node.into()).collect(), self.settings.timeout, protection)
     }
 
     pub(super) fn is_chunk_server(&self, node: usize) -> bool {
@@ -140,8 +176,8 @@ impl Cluster {
 
     /// Returns the chunk servers, under the IDs that the actors use. The whole master is process 0.
     #[inline]
-    pub(super) fn peers(&self) -> Peers {
+    pub(super) fn peers(&self, protection: Arc<Protection>) -> Peers {
         let addresses = self.chunk_servers.iter().map(|address| address.data.clone());
-        Peers::new(iter::zip((1..).map(Id::from), addresses).collect(), self.settings.timeout)
+        Peers::new(iter::zip((1..).map(Id::from), addresses).collect(), self.settings.timeout, protection)
     }
 }

@@ -17,7 +17,7 @@ pub enum Error {
     Settings(InvalidSettings),
     /// The cluster has too few nodes, or the node has another role. The message says which.
     Layout(String),
-    /// A port cannot be bound.
+    /// A port cannot be bound, or the node lacks a usable secret.
     Transport(transport::tcp::Error),
     /// The node's storage cannot be created or opened.
     Store(store::disk::Error),

@@ -3,15 +3,18 @@
 use super::progress::Progress;
 use crate::encoding::cause;
 use crate::replication::gfs::{Answer, Attempt, Error, Handle, Query, Version};
+use crate::runtime::env::net::TcpListener;
+use crate::runtime::transport::tcp::{Protection, Stream};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::io;
-use std::sync::{Mutex, PoisonError};
+use std::pin::Pin;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::task::{Context, Waker};
 use std::time::Duration;
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, ReadBuf};
 use tokio::task::JoinSet;
 
 /// The most that one push carries, and so the size of the largest record with its header.
@@ -20,6 +23,8 @@ const HEADER_BYTES_MAX: u32 = 1 << 20;
 const IDLE_MAX: usize = 16;
 /// An interim response to a push: more of its data has arrived. The final response is 0 or 1.
 pub(super) const STILL_RECEIVING: u8 = 2;
+
+pub(super) type Connection = Box<dyn Stream>;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum Call {
@@ -45,7 +50,13 @@ pub(super) type Shadowed = Result<Answer, Error>;
 pub(super) async fn send(stream: &mut (impl AsyncWrite + Unpin), header: &impl Serialize) -> io::Result<()> {
     let body = postcard::to_vec(header).map_err(io::Error::other)?;
     let (length, checksum) = ((body.len() as u32).to_be_bytes(), crc32fast::hash(&body).to_be_bytes());
-    stream.write_all(&[&length[..], &checksum, &body].concat()).await
+    send_data(stream, &[&length[..], &checksum, &body].concat()).await
+}
+
+/// TLS may keep the end of a write in its buffer until the stream is flushed.
+pub(super) async fn send_data(stream: &mut (impl AsyncWrite + Unpin), bytes: &[u8]) -> io::Result<()> {
+    stream.write_all(bytes).await?;
+    stream.flush().await
 }
 
 pub(super) async fn receive<T: DeserializeOwned>(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<T> {
@@ -98,16 +109,31 @@ pub(super) async fn within<T>(timeout: Duration, work: impl Future<Output = io::
     tokio::time::timeout(timeout, work).await?
 }
 
+/// The data port of a server.
+pub(super) struct Listener {
+    pub socket: TcpListener,
+    pub protection: Arc<Protection>,
+    /// The timeout of a TLS handshake.
+    pub timeout: Duration,
+}
+
 /// Serves each connection in a task of its own, until the future is dropped.
 pub(super) async fn listen<F: Future<Output = io::Result<()>> + Send + 'static>(
-    listener: TcpListener,
-    serve: impl Fn(TcpStream) -> F,
+    Listener { mut socket, protection, timeout }: Listener,
+    serve: impl FnOnce(Connection) -> F + Clone + Send + 'static,
 ) -> std::convert::Infallible {
     let mut connections = JoinSet::new();
     loop {
         while connections.try_join_next().is_some() {}
-        match listener.accept().await.and_then(|(stream, _)| stream.set_nodelay(true).map(|()| stream)) {
-            Ok(stream) => _ = connections.spawn(serve(stream)),
+        match socket.accept().await {
+            Ok((stream, _)) => {
+                let protection = protection.clone();
+                let serve = serve.clone();
+                connections.spawn(async move {
+                    let channel = within(timeout, async { Ok(protection.accept(stream).await?) }).await?;
+                    serve(channel.stream).await
+                });
+            }
             Err(error) => {
                 tracing::warn!("cannot accept a data connection: {error}");
                 tokio::time::sleep(Duration::from_millis(100)).await;
@@ -119,41 +145,43 @@ pub(super) async fn listen<F: Future<Output = io::Result<()>> + Send + 'static>(
 /// The data addresses of other processes, and idle connections to them.
 pub(super) struct Peers {
     addresses: BTreeMap<Id, String>,
-    idle: Mutex<BTreeMap<Id, Vec<TcpStream>>>,
+    idle: Mutex<BTreeMap<Id, Vec<Connection>>>,
     timeout: Duration,
+    protection: Arc<Protection>,
 }
 
 impl Peers {
-    pub fn new(addresses: BTreeMap<Id, String>, timeout: Duration) -> Self {
-        Peers { addresses, idle: Mutex::default(), timeout }
+    pub fn new(addresses: BTreeMap<Id, String>, timeout: Duration, protection: Arc<Protection>) -> Self {
+        Peers { addresses, idle: Mutex::default(), timeout, protection }
     }
 
     pub fn ids(&self) -> impl Iterator<Item = Id> {
         self.addresses.keys().copied()
     }
 
-    fn take_idle(&self, peer: Id) -> Option<TcpStream> {
+    fn take_idle(&self, peer: Id) -> Option<Connection> {
         let mut idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner);
-        let is_open =
-            |stream: &TcpStream| stream.try_read(&mut [0]).is_err_and(|e| e.kind() == io::ErrorKind::WouldBlock);
-        std::iter::from_fn(|| idle.get_mut(&peer)?.pop()).find(is_open)
+        let is_open = |stream: &mut Connection| {
+            let mut context = Context::from_waker(Waker::noop());
+            Pin::new(stream).poll_read(&mut context, &mut ReadBuf::new(&mut [0])).is_pending()
+        };
+        std::iter::from_fn(|| idle.get_mut(&peer)?.pop()).find_map(|mut stream| is_open(&mut stream).then_some(stream))
     }
 
     /// Sends a call. After a complete response, [`release`](Self::release) keeps the connection.
-    pub async fn call(&self, peer: Id, call: &Call) -> io::Result<TcpStream> {
+    pub async fn call(&self, peer: Id, call: &Call) -> io::Result<Connection> {
         let mut stream = match self.take_idle(peer) {
             Some(stream) => stream,
             None => {
                 let address = self.addresses.get(&peer).ok_or(io::ErrorKind::AddrNotAvailable)?;
-                within(self.timeout, TcpStream::connect(address)).await?
+                within(self.timeout, async { Ok(self.protection.dial(address, peer).await?) }).await?.stream
             }
         };
-        stream.set_nodelay(true)?;
         // Without the second field, Synod 0.1.1 would send no interim responses.
         send(&mut stream, &(call, true)).await.map(|()| stream)
     }
 
-    pub fn release(&self, peer: Id, stream: TcpStream) {
+    pub fn release(&self, peer: Id, stream: Connection) {
         let mut idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner);
         let streams = idle.entry(peer).or_default();
         if streams.len() < IDLE_MAX {
@@ -162,7 +190,7 @@ impl Peers {
     }
 
     /// Waits for the only response to a call.
-    pub async fn response<T: DeserializeOwned>(&self, peer: Id, mut stream: TcpStream) -> io::Result<T> {
+    pub async fn response<T: DeserializeOwned>(&self, peer: Id, mut stream: Connection) -> io::Result<T> {
         let response = within(self.timeout, receive(&mut stream)).await?;
         self.release(peer, stream);
         Ok(response)
@@ -174,8 +202,9 @@ impl Peers {
         let call =
             Call::Push { data, bytes: bytes.len() as u32, checksum: crc32fast::hash(bytes), chain: rest.to_vec() };
         let mut stream = self.call(first, &call).await?;
-        let (mut reader, mut writer) = stream.split();
-        let exchange = async { tokio::try_join!(writer.write_all(bytes), receive_outcome(&mut reader, progress)) };
+        let (mut reader, mut writer) = tokio::io::split(&mut stream);
+        let exchange =
+            async { tokio::try_join!(send_data(&mut writer, bytes), receive_outcome(&mut reader, progress)) };
         let ((), outcome) = tokio::select! {
             result = exchange => result?,
             error = progress.stall(self.timeout) => return Err(error),

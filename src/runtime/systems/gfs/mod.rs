@@ -4,8 +4,8 @@
 //! [`Cluster::open_server`], and each client with [`Cluster::open_client`].
 //!
 //! The master is a Raft [`Group`], whose log is the operation log and whose snapshots are the checkpoints. A shadow is
-//! a learner of that group. File data flows on a second port of each node, without encryption or authentication, so
-//! all nodes must be on a trusted network.
+//! a learner of that group. File data flows on a second port of each node. [`Cluster::secret_file`] protects both
+//! ports.
 //!
 //! `examples/gfs.rs` is a complete program, and `docs/systems/gfs.md` has the limits.
 

@@ -2,7 +2,7 @@
 
 use super::chunk_server::ChunkServer;
 use super::clock::Clocks;
-use super::flow::{self, Call, Shadowed};
+use super::flow::{self, Call, Connection, Listener, Shadowed};
 use super::{Cluster, Error, NodeHandle, NodeState, Process, request};
 use crate::replication::gfs::{self, master};
 use crate::replication::group::Storage;
@@ -16,7 +16,6 @@ use std::io;
 use std::ops::Range;
 use std::path::PathBuf;
 use std::time::Duration;
-use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
@@ -57,7 +56,7 @@ impl Server {
     pub(super) fn master(
         cluster: &Cluster,
         node: NodeHandle,
-        listener: TcpListener,
+        listener: Listener,
         clock: Clocks,
         view: watch::Receiver<View>,
         exporter: Exporter,
@@ -65,7 +64,9 @@ impl Server {
         let (mut task, handle, seen, period) = (JoinSet::new(), node.clone(), view.clone(), cluster.settings.heartbeat);
         task.spawn(async move {
             let mut indications = handle.indications();
-            let serve = |stream| answer(stream, seen.clone(), clock.own.clone());
+            let shown = seen.clone();
+            let own = clock.own.clone();
+            let serve = move |stream| answer(stream, shown, own);
             tokio::select! {
                 () = async { while indications.next().await.is_some() {} } => Ok(()),
                 never = supply_time(&handle, &clock, &seen, period) => match never {},
@@ -78,11 +79,13 @@ impl Server {
     pub(super) async fn chunk_server(
         cluster: &Cluster,
         node: NodeHandle,
-        listener: TcpListener,
+        listener: Listener,
         clock: Clocks,
         directory: PathBuf,
     ) -> Result<Self, Error> {
-        let (mut task, server) = (JoinSet::new(), ChunkServer::open(cluster, node.clone(), clock, directory).await?);
+        let peers = cluster.peers(listener.protection.clone());
+        let server = ChunkServer::open(cluster, node.clone(), clock, peers, directory).await?;
+        let mut task = JoinSet::new();
         task.spawn(server.run(listener));
         Ok(Server { node, view: None, group: 0..cluster.group(), exporter: Exporter::default(), task })
     }
@@ -151,7 +154,7 @@ async fn supply_time(
 }
 
 /// Answers read-only queries from this replica's copy of the master's state, and queries for its time.
-async fn answer(mut stream: TcpStream, view: watch::Receiver<View>, clock: ClockSource) -> io::Result<()> {
+async fn answer(mut stream: Connection, view: watch::Receiver<View>, clock: ClockSource) -> io::Result<()> {
     loop {
         match flow::receive(&mut stream).await? {
             Call::Shadow { user, query } => {

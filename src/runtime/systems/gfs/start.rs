@@ -2,10 +2,12 @@
 
 use super::clock::Clocks;
 use super::error::at;
+use super::flow::Listener;
 use super::{Address, Client, Cluster, Error, NodeHandle, NodeState, Process, Server, micros};
 use crate::replication::gfs;
 use crate::replication::group::{Group, Layout, Storage};
 use crate::runtime::clock::ClockSource;
+use crate::runtime::env::net::TcpListener;
 use crate::runtime::env::private;
 use crate::runtime::host::Remedy;
 use crate::runtime::node::hosting::{Exporter, Site};
@@ -17,7 +19,6 @@ use crate::stack::{Either, Role};
 use stateright::actor::Actor;
 use std::path::Path;
 use std::{fs, io};
-use tokio::net::TcpListener;
 
 /// For a master or a shadow.
 const REMEDY: Remedy = Remedy("start it on a replacement that the leading master writes with export_replica");
@@ -60,8 +61,9 @@ impl Cluster {
     ///
     /// # Errors
     ///
-    /// Fails if the cluster is invalid, the node is a client, or the directory belongs to another node. A master or
-    /// shadow that has lost its directory is refused, now or once a peer is up; [`Server::export_replica`] replaces it.
+    /// Fails if the cluster is invalid or lacks a [secret](Self::secret_file) that it needs, the node is a client, or
+    /// the directory belongs to another node. A master or shadow that has lost its directory is refused, now or once a
+    /// peer is up; [`Server::export_replica`] replaces it.
     pub async fn open_server(
         &self,
         node: usize,
@@ -96,6 +98,7 @@ impl Cluster {
             Some(endpoint) => endpoint,
             None => Endpoint::bind(self.addresses().nth(node).expect("the node has an owner")).await?,
         };
+        self.permit(node, &endpoint).await?;
         private::create_directory(directory).map_err(at(directory))?;
         let (storage, draft) = (directory.join("node"), directory.join("node.new"));
         if node >= self.group() && !storage.exists() {
@@ -104,6 +107,17 @@ impl Cluster {
             fs::rename(&draft, &storage).and_then(|()| sync_parent(&storage)).map_err(at(&storage))?;
         }
         Ok(endpoint)
+    }
+
+    /// Fails unless the node may listen on both of its ports, and dial those of the others.
+    async fn permit(&self, node: usize, endpoint: &Endpoint) -> Result<(), Error> {
+        let mut addresses = vec![endpoint.address.data().to_string()];
+        for (peer, address) in self.addresses().enumerate().filter(|(peer, _)| *peer != node) {
+            addresses.push(address.control().into());
+            // Nothing connects to the data port of a client.
+            addresses.extend((peer < self.group() + self.chunk_servers.len()).then(|| address.data().into()));
+        }
+        Ok(endpoint.control.permit(&self.transport, addresses).await?)
     }
 
     /// Creates the storage of a node in `directory`, for [`serve`](Self::serve) or [`connect`](Self::connect). A chunk
@@ -143,6 +157,7 @@ impl Cluster {
         directory: impl AsRef<Path>,
         clock: ClockSource,
     ) -> Result<Server, Error> {
+        self.permit(node, &endpoint).await?;
         self.start_server(node, endpoint, directory.as_ref(), clock, false).await
     }
 
@@ -154,7 +169,9 @@ impl Cluster {
         clock: ClockSource,
         may_create: bool,
     ) -> Result<Server, Error> {
-        let clock = Clocks { own: clock, masters: self.master_peers(node).into() };
+        let protection = self.protection(node)?;
+        let clock = Clocks { own: clock, masters: self.master_peers(node, protection.clone()).into() };
+        let data = Listener { socket: data, protection, timeout: self.transport.handshake_timeout };
         if node < self.group() {
             let (role, exporter) = (Role::First(gfs::Master::new(self.settings)?), Exporter::default());
             let (view, observer) = Server::view(exporter.clone());
@@ -185,9 +202,11 @@ impl Cluster {
         if node < self.group() + self.chunk_servers.len() {
             return Err(Error::Layout(format!("node {node} is no client: start it with Cluster::serve")));
         }
+        self.permit(node, &endpoint).await?;
+        let protection = self.protection(node)?;
         let role = Role::Second(Role::Second(gfs::Client::new(0.into(), user, self.settings)?));
         let handle = self.start(node, role, endpoint.control, (directory.as_ref(), false), |_| {}).await?;
-        Ok(Client::new(self, handle, user))
+        Ok(Client::new(self, handle, user, protection))
     }
 
     async fn start(
@@ -202,7 +221,8 @@ impl Cluster {
         let others = self.chunk_servers.len() + self.clients.len();
         let layout = Layout::new().group_with_learners(self.masters.len(), self.shadows.len()).singles(others);
         // The handshake of Synod 0.1.1 has the default cluster name, so the hosts compare the real one.
-        let config = Config { found: self.found, ..Config::new(node, self.addresses().map(Address::control)) };
+        let config = Config::new(node, self.addresses().map(Address::control));
+        let config = Config { found: self.found, transport: self.transport.clone(), ..config };
         let builder = Node::builder(Group::raft(role, &layout, node.into())).config(config).observe_state(observer);
         let builder = builder.cluster_label(owner.cluster.clone()).remedy(REMEDY);
         if may_create {

@@ -214,7 +214,7 @@ async fn a_full_disk_loses_nothing_and_a_deletion_makes_room() {
 async fn a_shadow_serves_reads_while_the_master_is_down() {
     let mut fixture = Fixture::start(1, 1, 2).await;
     fixture.client().create("/file").await.unwrap().write_at(0, b"text").await.unwrap();
-    let shadow = fixture.cluster.shadow_peers();
+    let shadow = fixture.cluster.shadow_peers(fixture.cluster.protection(4).unwrap());
     let call = flow::Call::Shadow { user: 0, query: gfs::Query::Locate(1, 0) };
     until_async(async || {
         let answer = shadow.response(0.into(), shadow.call(0.into(), &call).await.unwrap()).await;
@@ -323,4 +323,69 @@ async fn all_files_are_private_and_so_become_the_chunks_of_an_earlier_release() 
     fs::set_permissions(fixture.path(2).join("chunks"), fs::Permissions::from_mode(0o755)).unwrap();
     fixture.restart(2).await;
     assert_eq!(exposed(&fixture.path(2)), [] as [PathBuf; 0]);
+}
+
+#[cfg(unix)]
+#[tokio::test]
+async fn no_node_starts_without_a_secret_if_any_port_is_beyond_loopback() {
+    use synod_test_support::secrets::as_remote;
+
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("data");
+    // The last port is the client's data port, which no other node dials.
+    for remote in 0..5 {
+        let mut ports = [(); 6].map(|()| free_address());
+        ports[remote] = as_remote(&ports[remote]);
+        let [master, server, client] = [0, 2, 4].map(|first| Address::new(&ports[first], &ports[first + 1]));
+        let cluster = Cluster::new("test", Settings { replicas: 1, min_replicas: 1, ..Settings::default() });
+        let cluster = cluster.masters([master]).chunk_servers([server]).clients([client]);
+        for node in 0..3 {
+            let error = match node {
+                2 => cluster.open_client(node, None, &path, 0).await.err(),
+                _ => cluster.open_server(node, None, &path, clock()).await.err(),
+            };
+            let line = error.expect("it must be refused").to_string();
+            assert!(line.starts_with(&format!("{} is not a loopback address", ports[remote])), "{line}");
+            assert!(!path.exists());
+        }
+    }
+}
+
+#[cfg(feature = "nodes-tls")]
+#[tokio::test]
+async fn a_secret_protects_the_data_ports_and_a_running_cluster_can_adopt_one() {
+    let mut fixture = Fixture::start(1, 1, 2).await;
+    let plain = fixture.cluster.clone();
+    let secured = plain.clone().secret_file(synod_test_support::secrets::secret_file(fixture.directory.path()));
+    for (name, cluster) in [("/mixed", secured.clone().insecure()), ("/secured", secured)] {
+        fixture.cluster = cluster;
+        // The first chunk server forwards pushes to the second, which has not restarted yet.
+        fixture.stop(2).await;
+        fixture.restart(2).await;
+        let file = fixture.client().create(name).await.unwrap();
+        file.write_at(0, &pattern(3 * CHUNK)).await.unwrap();
+        for node in [0, 1, 3] {
+            fixture.stop(node).await;
+            fixture.restart(node).await;
+        }
+        fixture.client().shutdown().await.unwrap();
+        let mut endpoint = None;
+        until_async(async || {
+            endpoint = Endpoint::bind(&fixture.addresses[4]).await.ok();
+            endpoint.is_some()
+        })
+        .await;
+        fixture.clients[0] = fixture.cluster.open_client(4, endpoint, fixture.path(4), 0).await.unwrap();
+        assert_eq!(content(&fixture.client().open(name).await.unwrap()).await, pattern(3 * CHUNK));
+    }
+    for (cluster, is_served) in [(&fixture.cluster, true), (&plain, false)] {
+        let protection = cluster.protection(5).unwrap();
+        let servers = cluster.peers(protection.clone());
+        let read = servers.read(1.into(), (1, 0), (0, 10), &mut Vec::new(), &Default::default()).await;
+        assert_eq!(read.is_ok(), is_served, "{read:?}");
+        let masters = cluster.master_peers(5, protection);
+        let stream = masters.call(0.into(), &flow::Call::Time).await.unwrap();
+        let time = masters.response::<Option<crate::time::clock::Reading>>(0.into(), stream).await;
+        assert_eq!(time.is_ok(), is_served, "{time:?}");
+    }
 }
