@@ -8,7 +8,7 @@ use super::members::{self, Changes, present};
 use super::node::Store;
 use super::origin::Origin;
 use super::staging::Staging;
-use super::{block_on, refusal, signals};
+use super::{block_on, exposure, refusal, signals};
 use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
 use serde::Deserialize;
@@ -45,6 +45,7 @@ pub fn create<K: Backend>(
     beginning: Option<&<K::Actor as Actor>::Storage>,
     cluster: impl FnOnce() -> Result<((usize, Changes), Option<Origin>), Refusal>,
 ) -> Result<(), Refusal> {
+    block_on(async { exposure::check_start(settings, &settings.node.addresses).await.map_err(Refusal) })?;
     let staging = Staging::begin(&settings.data)?;
     let directory = staging.path();
     let mut store = Store::<K>::create(&directory, &settings.owner()).map_err(refusal)?;

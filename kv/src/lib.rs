@@ -16,6 +16,7 @@ mod config;
 mod digest;
 mod endpoint;
 mod events;
+mod exposure;
 mod http;
 mod hung;
 mod init;

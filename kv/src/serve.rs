@@ -5,7 +5,7 @@ use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};
 use super::config::Settings;
 use super::members::{self, Members};
 use super::node::{Member, Store, unopened};
-use super::{block_on, log, refusal, signals, staging};
+use super::{block_on, exposure, log, refusal, signals, staging};
 use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
 use synod::runtime::node::knowing_peer;
@@ -26,14 +26,19 @@ pub fn run(args: &Serve, out: &mut Output<'_>) -> Result<Exit, Refusal> {
 fn serve<K: Backend>(args: &Serve, settings: Settings, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     log::tell("warn")?;
     signals::ignore_hangup()?;
+    let wrong = |reason: String| Refusal(format!("{}: {reason}", args.config.display()));
+    let check = |members: &[String]| block_on(async { exposure::check_start(&settings, members).await.map_err(wrong) });
+    // This comes first, so that a refused upgrade leaves the store as the previous release wrote it.
+    check(&settings.node.addresses)?;
     let store = match Store::<K>::open(&settings.data, &settings.owner()) {
         Ok(store) => store,
         Err(error) if matches!(error.fault, Fault::Vanished) => return Err(block_on(vanished(args, &settings))?),
         Err(error) => return Err(unopened::<K>(error)),
     };
     staging::tidy(&settings.data);
-    let members = members::open(&settings);
-    let members = members.map_err(|refused| Refusal(format!("{}: {}", args.config.display(), refused.0)))?;
+    let members = members::open(&settings).map_err(|refused| wrong(refused.0))?;
+    // Members may have been added or moved since the configuration was written.
+    check(&members.list().1)?;
     block_on(run_until_told::<K>(settings, (store, members), out))
 }
 

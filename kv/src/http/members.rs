@@ -45,7 +45,7 @@ pub async fn list<K: Backend>(State(Context { backend, .. }): State<Context<K>>)
 
 /// Adds a node.
 pub async fn add<K: Backend>(context: State<Context<K>>, body: Bytes) -> Result<String, Refused> {
-    let address = address(&body)?;
+    let address = address(&context.config, &body).await?;
     let Changed { node, .. } = change(context, Change::Add(address.clone())).await?;
     Ok(format!("node {node} added at {address}; it votes once it is running and has caught up\n"))
 }
@@ -57,7 +57,7 @@ pub async fn relocate<K: Backend>(
     uri: Uri,
     body: Bytes,
 ) -> Result<String, Refused> {
-    let address = address(&body)?;
+    let address = address(&context.config, &body).await?;
     let force = force(&uri)? || answers_at(&context.config, id, &address).await;
     change(context, Change::Move { node: id, address: address.clone(), force }).await?;
     Ok(format!("node {id} now has the address {address}\n"))
@@ -98,10 +98,12 @@ async fn change<K: Backend>(State(context): State<Context<K>>, change: Change) -
     context.backend.change_members(change).await.map_err(refused)
 }
 
-/// Parses the address in a request body.
-fn address(body: &[u8]) -> Result<String, Refused> {
+/// Parses the address in a request body. It refuses one with which this node could not start again.
+async fn address(config: &Config, body: &[u8]) -> Result<String, Refused> {
     let wrong = |why: &str| refuse(StatusCode::BAD_REQUEST, why);
     let Reached { address } = serde_json::from_slice(body)
         .map_err(|_| wrong("the body must give the node's peer address: {\"address\": \"HOST:PORT\"}"))?;
-    no_address(&address).map_or(Ok(address), |why| Err(wrong(&why)))
+    no_address(&address).map_or(Ok(()), |why| Err(wrong(&why)))?;
+    crate::exposure::check(config, std::slice::from_ref(&address)).await.map_err(|why| wrong(&why))?;
+    Ok(address)
 }

@@ -9,6 +9,7 @@ mod conditions;
 mod cuts;
 mod earlier;
 mod environment;
+mod exposure;
 #[cfg(target_os = "linux")]
 mod full;
 mod http;
