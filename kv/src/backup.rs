@@ -17,7 +17,7 @@ use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
 use std::fmt::Display;
 use std::fs::File;
-use std::io::{self, Read, Write};
+use std::io::{self, Read};
 use std::path::Path;
 use std::sync::Arc;
 use synod::consensus::raft::snapshot::Header;
@@ -25,16 +25,16 @@ use synod::consensus::raft::{
     Ballot, Configuration, Durable, Log as Entries, Piece, Position, Sessions, Snapshot, StateMachine,
 };
 use synod::event::processes;
-use synod::runtime::store::disk::sync_directory;
+use synod::runtime::store::disk::create_file;
 use synod::service::key_value::keyspace::Keyspace;
 use synod::service::key_value::{Command, Condition, KeyValue};
-use tempfile::NamedTempFile;
 
 /// Saves the keys of a running cluster, or of a stopped node, in a new file.
 pub fn save(args: &Backup, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     signals::outlive_file_limits()?;
     let file = &args.file;
     let wrong = |error: &dyn Display| Refusal(format!("{}: {error}", file.display()));
+    // This only saves the download.
     if file.exists() {
         return Err(wrong(&"the file already exists; choose another name"));
     }
@@ -57,14 +57,9 @@ pub fn save(args: &Backup, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     Ok(Exit::Fine)
 }
 
-/// Creates a file atomically and durably. Only its owner can read it.
 fn write(file: &Path, sections: impl IntoIterator<Item = Vec<u8>>) -> io::Result<()> {
-    let directory = file.parent().filter(|directory| !directory.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let mut new = NamedTempFile::new_in(directory)?;
-    sections.into_iter().try_for_each(|section| new.write_all(&section))?;
-    new.as_file().sync_all()?;
-    new.persist_noclobber(file)?;
-    sync_directory(directory)
+    let mut sections = sections.into_iter();
+    create_file(file, &mut |new| sections.try_for_each(|section| new.write_all(&section)))
 }
 
 /// Creates the storage of one node of a new cluster from a backup. Every node of that cluster must do the same.

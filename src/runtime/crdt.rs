@@ -24,7 +24,7 @@ mod text;
 pub use status::{PeerStatus, Status};
 
 use super::env;
-use super::env::{Tunable, fs, invariant};
+use super::env::{Tunable, invariant};
 use super::host::{Members, Remedy, Setting};
 use super::node::{self, CallError};
 use super::transport::tcp::{CborTcp, Fingerprints, Tcp};
@@ -141,13 +141,7 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
     pub async fn backup(&self, file: impl Into<PathBuf>) -> Result<VectorClock, Error> {
         let file = file.into();
         let Versioned { version, value } = self.read_with_version().await?;
-        let write = move || {
-            if fs::exists(&file) {
-                return Err(node::Error::Backup(format!("{} already exists; choose another name", file.display())));
-            }
-            Backup::of(&value)?.write(&file)
-        };
-        hosting::blocking(write).await??;
+        hosting::blocking(move || Backup::of(&value)?.create(&file)).await??;
         Ok(version)
     }
 

@@ -1,5 +1,6 @@
 //! The runtime on simulated machines, under faults that each test chooses.
 
+mod backups;
 #[path = "../scenarios/chain.rs"]
 mod chain;
 mod crash_stop;

@@ -8,10 +8,10 @@ use crate::runtime::codec;
 use crate::runtime::codec::Encoding;
 use crate::runtime::env::{self, fs, invariant};
 use crate::runtime::node::Error;
-use crate::runtime::store::disk::replace_file;
+use crate::runtime::store::disk::{create_file, replace_file};
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt::Display;
-use std::io::Write;
+use std::io::{self, Write};
 use std::path::Path;
 
 const MAGIC: &[u8] = b"Synod CRDT backup 1\n";
@@ -44,16 +44,28 @@ impl Backup {
         Ok((Backup { id: u64::from_le_bytes(*id), parts: parts.into() }, T::from_parts(&decoded)))
     }
 
-    /// Writes the file atomically and durably.
+    /// Writes a new file, atomically and durably.
+    pub fn create(&self, file: &Path) -> Result<(), Error> {
+        create_file(file, &mut |new| self.encode(new)).map_err(|error| unwritable(file, &error))
+    }
+
+    /// Writes the copy in a node's own directory, atomically and durably. It replaces a damaged one.
     pub fn write(&self, file: &Path) -> Result<(), Error> {
+        replace_file(file, &mut |new| self.encode(new)).map_err(|error| unwritable(file, &error))?;
+        invariant!(!fs::exists(file) || invariant::is_durable(file), "a written backup must be durable");
+        Ok(())
+    }
+
+    fn encode(&self, to: &mut dyn Write) -> io::Result<()> {
         let id = self.id.to_le_bytes();
         let mut checksum = crc32fast::Hasher::new();
         checksum.update(&id);
         checksum.update(&self.parts);
-        let header = [MAGIC, &checksum.finalize().to_le_bytes(), &id].concat();
-        let written = replace_file(file, &mut |new| new.write_all(&header).and_then(|()| new.write_all(&self.parts)));
-        written.map_err(|error| Error::Backup(format!("cannot write {}: {error}", file.display())))?;
-        invariant!(!fs::exists(file) || invariant::is_durable(file), "a written backup must be durable");
-        Ok(())
+        to.write_all(&[MAGIC, &checksum.finalize().to_le_bytes(), &id].concat())?;
+        to.write_all(&self.parts)
     }
+}
+
+fn unwritable(file: &Path, error: &io::Error) -> Error {
+    Error::Backup(format!("cannot write {}: {error}", file.display()))
 }

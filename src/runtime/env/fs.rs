@@ -7,6 +7,7 @@ use std::ffi::OsString;
 use std::fs::{self, DirBuilder, OpenOptions, TryLockError};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
+use tempfile::TempPath;
 
 /// How a file is opened. Only its owner can read a file that is created.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -17,6 +18,8 @@ pub enum Mode {
     Create,
     /// Like `Create`, and empties an existing file.
     Truncate,
+    /// Like `Create`, and fails if the name is taken.
+    New,
 }
 
 #[derive(Debug)]
@@ -49,12 +52,17 @@ macro_rules! forward {
 
 impl File {
     pub fn open(path: impl AsRef<Path>, mode: Mode) -> io::Result<Self> {
-        let (creates, truncates) = (matches!(mode, Mode::Create | Mode::Truncate), mode == Mode::Truncate);
+        let creates = matches!(mode, Mode::Create | Mode::Truncate | Mode::New);
+        let truncates = mode == Mode::Truncate;
         if let Some(location) = Location::of(path.as_ref()) {
+            if mode == Mode::New && location.inode().is_ok() {
+                return Err(io::ErrorKind::AlreadyExists.into());
+            }
             return location.open(creates, truncates).map(File::Simulated);
         }
         let mut options = private_file();
-        options.read(true).write(mode != Mode::Read).create(creates).truncate(truncates).open(path).map(File::Real)
+        options.read(true).write(mode != Mode::Read).create(creates).create_new(mode == Mode::New).truncate(truncates);
+        options.open(path).map(File::Real)
     }
 
     /// Sets the length, and moves to the end.
@@ -180,6 +188,19 @@ pub fn remove_file(path: &Path) -> io::Result<()> {
 /// Renames a file within its directory.
 pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
     Location::of(from).map_or_else(|| fs::rename(from, to), |location| location.rename(to))
+}
+
+/// Like [`rename`], but fails if the new name is taken. The test and the rename are one atomic step.
+pub fn rename_without_replacing(from: &Path, to: &Path) -> io::Result<()> {
+    match Location::of(from) {
+        Some(_) if exists(to) => Err(io::ErrorKind::AlreadyExists.into()),
+        Some(location) => location.rename(to),
+        None => {
+            let mut from = TempPath::try_from_path(from)?;
+            from.disable_cleanup(true);
+            Ok(from.persist_noclobber(to)?)
+        }
+    }
 }
 
 /// Makes the entries of a directory durable. Systems other than Unix do so themselves.

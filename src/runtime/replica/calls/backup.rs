@@ -2,10 +2,10 @@
 
 use super::handle::Replica;
 use crate::runtime::env::thread::{blocking_recv, spawn_blocking};
-use crate::runtime::env::{self, fs, invariant, lock};
+use crate::runtime::env::{self, invariant, lock};
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::shared::call::{Action, Export, Task};
-use crate::runtime::replica::storage::state_file::{Header, Medium, Provenance, open_backup};
+use crate::runtime::replica::storage::state_file::{Header, Provenance, create_backup, open_backup};
 use crate::runtime::replica::values::encoding;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -18,7 +18,8 @@ impl<C, O> Replica<C, O> {
     /// backup has every command that was acknowledged before the call.
     /// [`Options::restore`](super::Options::restore) founds a cluster from it.
     ///
-    /// The file appears atomically and durably, has checksums, and is readable only by its owner.
+    /// The file appears atomically and durably, has checksums, and is readable only by its owner. No other file is
+    /// changed: of several backups to one name, one succeeds. A crash may leave a file `synod-*.draft` beside it.
     ///
     /// # Errors
     ///
@@ -26,9 +27,6 @@ impl<C, O> Replica<C, O> {
     pub async fn backup(&self, file: impl Into<PathBuf>) -> Result<u64, Error> {
         let file = file.into();
         let failed = |error: &dyn fmt::Display| Error::Invalid(format!("cannot write {}: {error}", file.display()));
-        if fs::exists(&file) {
-            return Err(failed(&"it already exists; choose another name"));
-        }
         let export = Arc::new(Export::default());
         let (index, _) = self.call(Action::Read(Task::Export(export.clone()))).await?;
         let (version, types) = self.shared.formats.last_key_value().expect("a program has a format");
@@ -36,10 +34,11 @@ impl<C, O> Replica<C, O> {
         let time = export.time.load(Relaxed);
         let provenance = Provenance { id, log_index, types: types.clone(), time: (time > 0).then_some(time) };
         let header = Header::new(*version, index, Some(provenance));
-        let ((chunks, mut received), medium) = (mpsc::channel(2), Medium(file.clone()));
+        let (chunks, mut received) = mpsc::channel(2);
+        let target = file.clone();
         let writer = spawn_blocking(move || {
             let next = || blocking_recv(&mut received).unwrap_or(Some(Err("the backup was canceled".into())));
-            medium.replace(&header, &mut iter::from_fn(next))
+            create_backup(&target, &header, &mut iter::from_fn(next))
         });
         loop {
             let chunk = lock(&export.chunk).take();
@@ -47,7 +46,12 @@ impl<C, O> Replica<C, O> {
             if chunks.send(chunk).await.is_err() || is_last {
                 break;
             }
-            self.call(Action::Local(Task::Export(export.clone()))).await?;
+            if let Err(error) = self.call(Action::Local(Task::Export(export.clone()))).await {
+                // The caller may exit at once, so the writer must have removed its draft by then.
+                drop(chunks);
+                let _ = writer.await;
+                return Err(error);
+            }
         }
         writer.await.map_err(|error| failed(&error))?.map_err(|error| failed(&error))?;
         check_backup(&file, index);
@@ -57,7 +61,6 @@ impl<C, O> Replica<C, O> {
 
 /// Checks that a power loss now leaves a whole backup at this index.
 fn check_backup(file: &Path, index: u64) {
-    invariant!(invariant::is_durable(file), "the backup at {index} must be durable");
     let (Some(directory), Some(name)) = (file.parent(), file.file_name()) else { return };
     let read = |copy: &Path| -> Result<u64, MachineError> {
         let (header, _, mut reader) = open_backup(&copy.join(name))?;

@@ -10,7 +10,7 @@ use crate::runtime::migrate;
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{Blob, OwnedChunks};
 use crate::runtime::replica::values::tag::Tag;
-use crate::runtime::store::disk::{Draft, replace_file, sync_parent};
+use crate::runtime::store::disk::{Draft, create_file, replace_file, sync_parent};
 use crate::runtime::store::frames::{DAMAGED, FORMAT, Frames, fill_sector, write_frame, write_header};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -211,6 +211,15 @@ impl Medium {
     pub fn named(&self, error: MachineError) -> MachineError {
         format!("{}: {error}", self.0.display()).into()
     }
+}
+
+/// Writes a backup to a new file.
+pub(crate) fn create_backup(
+    file: &Path,
+    header: &Header,
+    chunks: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
+) -> io::Result<()> {
+    create_file(file, &mut |to| write(to, header, chunks, &mut iter::empty()).map(drop))
 }
 
 /// Opens a backup, and returns the reader of its chunks.

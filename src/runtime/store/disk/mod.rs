@@ -69,6 +69,7 @@ mod invariants;
 mod journal;
 mod log;
 mod medium;
+mod new_file;
 mod pieces;
 mod reader;
 mod record;
@@ -84,6 +85,9 @@ pub use directory::sync_directory;
 pub use error::{Error, Fault};
 pub(in crate::runtime) use form::CborChanges;
 pub use form::{Changes, Form, Whole};
+// Public for the key-value server alone.
+#[doc(hidden)]
+pub use new_file::create_file;
 
 use super::{History, Store};
 use crate::runtime::codec::Encoding;
