@@ -20,5 +20,6 @@ mod releases;
 mod restarts;
 mod retries;
 mod reuse;
+mod stale_reads;
 mod text;
 mod unread_values;

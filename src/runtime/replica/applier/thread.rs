@@ -199,6 +199,9 @@ impl<A: Application> Thread<A> {
         self.answers.send();
         self.between_commands(&mut updates.marker)?;
         invariant!(self.applied >= last, "reads must wait for command {last}, but the machine is at {}", self.applied);
+        if !reads.is_empty() {
+            self.shared.has_been_current.store(true, Relaxed);
+        }
         reads.into_iter().try_for_each(|call| self.perform(call)).map_err(Error::machine)
     }
 

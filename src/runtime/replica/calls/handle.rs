@@ -124,12 +124,16 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// command that it has seen. The state has only committed commands, but may be arbitrarily out of date, and after
     /// a crash may be older than before.
     ///
+    /// The replica must once have held the cluster's state: it has applied a command of the cluster, or has answered a
+    /// linearizable read since its start. Until then the call waits like [`read`](Self::read), so that a new or
+    /// replaced replica never answers from its initial state.
+    ///
     /// # Errors
     ///
     /// See [`read`](Self::read).
     pub async fn read_stale(&self, query: C) -> Result<(u64, O), Error> {
         let query = self.encode(query)?;
-        answered(self.call(Action::Local(Task::Read(query))).await)
+        answered(self.call(self.shared.stale_read(Task::Read(query))).await)
     }
 
     /// Returns a stream of the commands that this replica applies from now on, whichever replica proposed them.

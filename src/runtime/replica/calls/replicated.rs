@@ -40,10 +40,10 @@ impl<M: MemoryStateMachine> Replicated<M> {
     ///
     /// See [`read`](Self::read).
     pub async fn read_stale(&self, query: M::Query) -> Result<(u64, M::Answer), Error> {
-        self.query(query, Action::Local).await
+        self.query(query, |task| self.0.shared.stale_read(task)).await
     }
 
-    async fn query(&self, query: M::Query, action: fn(Task) -> Action) -> Result<(u64, M::Answer), Error> {
+    async fn query(&self, query: M::Query, action: impl FnOnce(Task) -> Action) -> Result<(u64, M::Answer), Error> {
         let (reply, mut answer) = oneshot::channel();
         let mut pending = Some((query, reply));
         let task = move |machine: &dyn Any| {

@@ -15,7 +15,7 @@ pub mod status;
 use super::*;
 
 use applied::Subscribers;
-use call::{Action, Call, Reply};
+use call::{Action, Call, Reply, Task};
 use locks::LockView;
 use progress::Progress;
 use status::{Reporter, Status};
@@ -107,6 +107,8 @@ pub(crate) struct Shared {
     pub awaits_state: AtomicBool,
     /// Whether a linearizable read has shown such a machine that the cluster has no commands.
     pub is_cluster_empty: AtomicBool,
+    /// Whether the machine has answered a linearizable read since the start.
+    pub has_been_current: AtomicBool,
     /// The index of the last command that the machine has applied.
     pub applied: Isolated<AtomicU64>,
     /// The index of the last command that a completed flush has stored. Only invariants read it.
@@ -198,6 +200,7 @@ impl Shared {
             restrictions: restrictions.subscribe(),
             awaits_state,
             is_cluster_empty: AtomicBool::new(false),
+            has_been_current: AtomicBool::new(false),
             applied: Isolated(AtomicU64::new(0)),
             stored: AtomicU64::new(0),
             is_out_of_space: AtomicBool::new(false),
@@ -218,6 +221,19 @@ impl Shared {
             tracing::warn!(replica = self.id, "{obstacle}");
         }
         *noted = Some((Instant::now(), obstacle));
+    }
+
+    /// Returns the action for a stale read. It is linearizable until the machine has once held the cluster's state.
+    ///
+    /// An initial state proves nothing, since every empty directory has one. Nor does a restored state before the
+    /// admission, at which the peers compare their backups.
+    pub fn stale_read(&self, task: Task) -> Action {
+        let has_commands = self.applied.load(Relaxed) > 0 && !self.awaits_state.load(Relaxed);
+        if self.has_been_current.load(Relaxed) || has_commands && self.members.is_admitted() {
+            Action::Local(task)
+        } else {
+            Action::Read(task)
+        }
     }
 
     pub fn has_room_for_keys(&self) -> bool {

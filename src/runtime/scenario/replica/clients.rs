@@ -7,7 +7,6 @@ use crate::runtime::env::lock;
 use crate::runtime::replica::observed::{self, Command, Output, Query};
 use crate::runtime::replica::{Error, Outcome};
 use crate::runtime::scenario::cluster::Cluster;
-use crate::runtime::scenario::mistakes::Mistake;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
@@ -86,11 +85,7 @@ impl Cluster<Replicas> {
     }
 
     async fn read_stale(&self, id: usize, replica: &Handle) {
-        // Until a peer has rejected it, a new replica answers from whatever initial state it was given.
-        let is_checked = self.member(id, |member| member.mistake != Some(Mistake::SharedSetting));
-        if let Ok(indexed) = replica.read_stale(Query::Index.into()).await
-            && is_checked
-        {
+        if let Ok(indexed) = replica.read_stale(Query::Index.into()).await {
             let output = self.check_index(indexed);
             self.run.check(lock(&self.service.ledger).compare_states(id, output));
         }
