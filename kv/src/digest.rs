@@ -3,15 +3,20 @@
 //! The leader periodically announces a checkpoint: its current log index and version. Every node computes the digest of
 //! its keys at that checkpoint, going back through the history of changes if it has applied more. Digests travel with
 //! the transport's keepalives, so they add nothing to the log, and nodes of earlier versions ignore them.
+//!
+//! A node whose data differs from a majority's is *outvoted*, and serves no client until a majority agrees with it. The
+//! member record keeps that verdict across restarts.
 
 use super::backend::{Replicated, Standing};
 use super::config::Settings;
+use super::members::Members;
 use super::origin::Origin;
 use crate::exit::Refusal;
 use metrics::{describe_gauge, gauge};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use synod::runtime::host;
@@ -28,6 +33,9 @@ const INTERVAL: Duration = Duration::from_secs(10);
 
 /// How often a node looks at its peers' digests.
 const POLL: Duration = Duration::from_millis(200);
+
+/// The field of the member record that says whether the node is outvoted.
+const OUTVOTED: &str = "outvoted";
 
 /// Returns a checksum of the store's version, and of its keys with their values and versions. It must be the same in
 /// every build.
@@ -74,9 +82,6 @@ pub struct Comparison {
     /// The members whose data was equal or different.
     #[serde(flatten)]
     pub members: host::Comparison,
-    /// Whether a majority was different.
-    #[serde(skip)]
-    pub is_outvoted: bool,
 }
 
 /// What a node knows about the agreement of its data with its peers'.
@@ -87,19 +92,21 @@ pub struct Integrity {
     /// The transport's side of the comparison.
     pub fingerprints: Fingerprints,
     comparison: Mutex<Comparison>,
+    is_outvoted: AtomicBool,
     cluster: String,
     id: usize,
     interval: Duration,
 }
 
 impl Integrity {
-    /// Reads the node's origin.
-    pub fn open(settings: &Settings) -> Result<Arc<Self>, Refusal> {
+    /// Reads the node's origin, and the verdict of its last comparison.
+    pub fn open(settings: &Settings, members: &Members) -> Result<Arc<Self>, Refusal> {
         let (origin, node) = (Origin::read(&settings.data)?, &settings.node);
         Ok(Arc::new(Integrity {
             origin,
             fingerprints: Fingerprints::new(origin.map(Origin::fingerprint)),
             comparison: Mutex::default(),
+            is_outvoted: AtomicBool::new(members.get(OUTVOTED) == Some(true)),
             cluster: node.cluster.clone(),
             id: node.id,
             interval: INTERVAL.mul_f64(node.timers.scale.clamp(0.2, 1.0)),
@@ -111,11 +118,17 @@ impl Integrity {
         self.comparison.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// Returns whether a majority has had other data, and none has had this node's since.
+    pub fn is_outvoted(&self) -> bool {
+        self.is_outvoted.load(Relaxed)
+    }
+
     /// Computes and compares digests until the node stops.
-    pub async fn compare(self: Arc<Self>, standing: watch::Receiver<Standing>) {
+    pub async fn compare(self: Arc<Self>, standing: watch::Receiver<Standing>, members: Arc<Members>) {
         describe_gauge!("synod_state_differs", "Number of members whose data differs from this node's");
         let differs = gauge!("synod_state_differs", "cluster" => self.cluster.clone(), "node" => self.id.to_string());
         let (mut own, mut due) = (None::<Checkpoint>, Instant::now());
+        let mut saved = self.is_outvoted();
         while standing.has_changed().is_ok() {
             sleep(POLL).await;
             let Standing { leader, applied, replicated, .. } = standing.borrow().clone();
@@ -123,6 +136,11 @@ impl Integrity {
             let peers = host::Comparison::published(&self.fingerprints, replicated.configuration);
             if let Some(own) = own {
                 differs.set(self.record(own, &peers, &replicated) as f64);
+            }
+            let is_outvoted = self.is_outvoted();
+            // A save that fails is repeated at the next poll.
+            if saved != is_outvoted && save_verdict(members.clone(), is_outvoted).await {
+                saved = is_outvoted;
             }
             let next = if leader == Some(self.id) {
                 let (round, version) = (RandomState::new().hash_one(()) as u32, replicated.machine.map().version());
@@ -153,12 +171,14 @@ impl Integrity {
     /// Compares the digests that have the same index, and returns the number of members that differ.
     fn record(&self, own: Checkpoint, peers: &BTreeMap<usize, Checkpoint>, replicated: &Replicated) -> usize {
         let mut comparison = self.comparison();
-        let Comparison { index, digest, members, is_outvoted } = &mut *comparison;
+        let Comparison { index, digest, members } = &mut *comparison;
         if own.digest.is_some() {
             (*index, *digest) = (Some(own.index), own.digest);
         }
+        let mut agreeing = vec![self.id];
         for (peer, other) in peers.iter().filter(|(_, other)| other.index == own.index) {
             let Some((here, there)) = own.digest.zip(other.digest) else { continue };
+            agreeing.extend((here == there).then_some(*peer));
             if members.record(*peer, here == there) {
                 tracing::error!(
                     "the data of node {peer} differs from this node's at log index {}: its digest is {there}, not \
@@ -168,10 +188,23 @@ impl Integrity {
             }
         }
         members.retain(replicated.configuration);
-        let different = members.different();
-        *is_outvoted = replicated.configuration.is_quorum(different.iter().copied().map(Id::from).collect());
+        let different = Vec::from_iter(members.different().iter().copied());
+        let is_majority =
+            |ids: &[usize]| replicated.configuration.is_quorum(ids.iter().copied().map(Id::from).collect());
+        // The verdict stands while neither holds: a restart or the removal of a peer repairs nothing.
+        if is_majority(&different) {
+            self.is_outvoted.store(true, Relaxed);
+        } else if is_majority(&agreeing) {
+            self.is_outvoted.store(false, Relaxed);
+        }
         different.len()
     }
+}
+
+/// Returns whether the member record has the verdict durably.
+async fn save_verdict(members: Arc<Members>, is_outvoted: bool) -> bool {
+    members.set(OUTVOTED, is_outvoted);
+    matches!(spawn_blocking(move || members.save()).await, Ok(Ok(())))
 }
 
 #[cfg(test)]

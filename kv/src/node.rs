@@ -57,7 +57,7 @@ impl<K: Backend> Member<K> {
     ) -> Result<Self, Refusal> {
         let address = web.local_addr().map_err(refusal)?;
         let members = Arc::new(members);
-        let integrity = Integrity::open(settings)?;
+        let integrity = Integrity::open(settings, &members)?;
         let fingerprints = integrity.fingerprints.clone();
         let counters = Transport::<Wire<K>>::counters(&peers);
         let (tell, standing) = watch::channel(Standing::REPLICA);
@@ -87,7 +87,7 @@ impl<K: Backend> Member<K> {
         };
         let node = node.start().await.map_err(refusal)?;
         tokio::spawn(hung::withdraw_while_suspended(node.clone(), withdraw));
-        tokio::spawn(integrity.clone().compare(standing.clone()));
+        tokio::spawn(integrity.clone().compare(standing.clone(), members.clone()));
         let labels = (settings.node.cluster.clone(), settings.node.id);
         tokio::spawn(events::measure(labels.clone(), standing.clone()));
         let measuring = tokio::spawn(resources::measure(labels, settings.data.clone()));

@@ -33,7 +33,7 @@ use super::backup_file;
 use super::digest::Integrity;
 use super::events::Answers;
 use axum::Router;
-use axum::extract::State;
+use axum::extract::{Request, State};
 use axum::http::StatusCode;
 use axum::http::header::CONTENT_TYPE;
 use axum::middleware::map_request_with_state;
@@ -56,6 +56,9 @@ const UPKEEP: Duration = Duration::from_secs(5);
 
 /// The `Cache-Control` value of every response.
 const NOT_KEPT: &str = "no-store";
+
+/// The reason for which an outvoted node refuses requests.
+const OUTVOTED: &str = "this node's data differs from that of a majority: use another node, and replace this one";
 
 /// The state that handlers share.
 struct Context<K> {
@@ -106,7 +109,7 @@ pub async fn serve<K: Backend>(
     let server = connections::Server { router: router(context.clone()), access, tls, answers, limits, buffers };
     tokio::select! {
         () = connections::serve(web, server, end) => {}
-        () = watch::end_during_outages(&*context.backend, &context.watchers) => {}
+        () = watch::end_during_outages(&*context.backend, &context.integrity, &context.watchers) => {}
         () = context.responses().limit_stale_data() => {}
         () = status::export_health(&*context.backend, &context.integrity) => {}
     }
@@ -125,6 +128,8 @@ fn router<K: Backend>(context: Context<K>) -> Router {
         .route("/members", get(members::list::<K>).post(members::add::<K>).route_layer(buffered.clone()))
         .route("/members/{node}", put(members::relocate::<K>).delete(members::remove::<K>).route_layer(buffered))
         .route("/backup", get(copy::<K>))
+        // This covers the routes above, which answer from the data.
+        .route_layer(map_request_with_state(context.integrity.clone(), refuse_if_outvoted))
         .route("/status", get(status::status::<K>))
         .route("/metrics", get(status::metrics::<K>))
         .route("/healthz", get(status::healthz::<K>))
@@ -136,6 +141,10 @@ fn router<K: Backend>(context: Context<K>) -> Router {
             (StatusCode::METHOD_NOT_ALLOWED, "method not allowed; see the Allow header\n")
         })
         .with_state(context)
+}
+
+async fn refuse_if_outvoted(State(integrity): State<Arc<Integrity>>, request: Request) -> Result<Request, Refused> {
+    if integrity.is_outvoted() { Err(refuse(StatusCode::SERVICE_UNAVAILABLE, OUTVOTED)) } else { Ok(request) }
 }
 
 /// An error response: a status and a one-line message.

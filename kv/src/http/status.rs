@@ -1,6 +1,6 @@
 //! Status, metrics and health endpoints, for operators, Prometheus and load balancers.
 
-use super::Context;
+use super::{Context, OUTVOTED};
 use crate::backend::Backend;
 use crate::digest::Integrity;
 use axum::Json;
@@ -71,7 +71,7 @@ pub async fn export_health<K: Backend>(backend: &K, integrity: &Integrity) {
 fn health<K: Backend>(backend: &K, integrity: &Integrity) -> (StatusCode, String) {
     let status = backend.node().status();
     let unhealthy = |why: String| (StatusCode::SERVICE_UNAVAILABLE, format!("{why}\n"));
-    let (foreign, comparison) = (foreign(integrity), integrity.comparison().clone());
+    let foreign = foreign(integrity);
     if let Some(file) = backend.members().deleted() {
         let advice = "take a backup before this node stops, and then replace it";
         return unhealthy(format!("{} was deleted while in use: {advice}", file.display()));
@@ -79,14 +79,11 @@ fn health<K: Backend>(backend: &K, integrity: &Integrity) -> (StatusCode, String
     match (status.stopped, status.suspended, backend.hindrance()) {
         (Some(why), ..) => unhealthy(format!("the node has stopped: {why}")),
         (None, Some(suspension), _) => unhealthy(format!("the node cannot write to disk: {}", suspension.why)),
+        (None, None, _) if integrity.is_outvoted() => unhealthy(OUTVOTED.to_string()),
         (None, None, Some(hindrance)) if foreign.is_empty() => unhealthy(hindrance.to_string()),
         (None, None, Some(hindrance)) => unhealthy(format!(
             "{hindrance}; this node and nodes {foreign:?} did not start from the same backup: restore the same file on \
              every node"
-        )),
-        (None, None, None) if comparison.is_outvoted => unhealthy(format!(
-            "this node's data differs from that of nodes {:?}, a majority: replace this node",
-            Vec::from_iter(comparison.members.different())
         )),
         (None, None, None) => (StatusCode::OK, "a majority of the nodes is reachable\n".to_string()),
     }

@@ -13,6 +13,7 @@ use super::query::{number, said};
 use super::watchers::Watchers;
 use super::{Context, Refused, failure, refuse};
 use crate::backend::Backend;
+use crate::digest::Integrity;
 use axum::Extension;
 use axum::body::to_bytes;
 use axum::extract::State;
@@ -43,6 +44,7 @@ const OUTAGE_SECONDS: u32 = 3;
 
 struct Watcher {
     watchers: Arc<Watchers>,
+    integrity: Arc<Integrity>,
     leave: Leave,
     prefix: String,
     /// The client has been sent all matching changes up to this version.
@@ -53,7 +55,7 @@ struct Watcher {
 
 /// Begins after the version that the client names, or now.
 pub async fn watch<K: Backend>(
-    State(Context { backend, watchers, bodies, .. }): State<Context<K>>,
+    State(Context { backend, integrity, watchers, bodies, .. }): State<Context<K>>,
     Extension(leave): Extension<Leave>,
     uri: Uri,
     headers: HeaderMap,
@@ -70,7 +72,7 @@ pub async fn watch<K: Backend>(
     }
     leave.yields();
     let (prefix, version) = (prefix.unwrap_or_default(), after.unwrap_or(now));
-    let watcher = Watcher { watchers, leave, prefix, version, has_begun: false, is_over: false };
+    let watcher = Watcher { watchers, integrity, leave, prefix, version, has_begun: false, is_over: false };
     let events = futures_util::stream::unfold(watcher, |mut watcher| async {
         let event = watcher.next().await?;
         Some((event, watcher))
@@ -95,12 +97,12 @@ pub async fn retry_if_transient(response: Response) -> Response {
 }
 
 /// Ends the streams while the node cannot serve, since another node may know of newer changes. Never returns.
-pub async fn end_during_outages<K: Backend>(backend: &K, watchers: &Watchers) {
+pub async fn end_during_outages<K: Backend>(backend: &K, integrity: &Integrity, watchers: &Watchers) {
     let mut seconds = 0;
     loop {
         sleep(Duration::from_secs(1)).await;
         seconds = if backend.hindrance().is_some() { seconds + 1 } else { 0 };
-        if seconds >= OUTAGE_SECONDS {
+        if seconds >= OUTAGE_SECONDS || integrity.is_outvoted() {
             watchers.disconnect();
         }
     }
@@ -113,7 +115,7 @@ impl Watcher {
             self.has_begun = true;
             return Some(Encoder::literal(format!("retry: {RETRY}\n{}", progress(self.version))));
         }
-        while !self.is_over {
+        while !self.is_over && !self.integrity.is_outvoted() {
             if let Some(event) = self.next_retained() {
                 return Some(event);
             }

@@ -106,9 +106,20 @@ fn a_new_member_of_a_restored_cluster_takes_its_origin() {
     await_status(address, "/comparison/equal", json!([id]));
 }
 
+#[track_caller]
+fn assert_outvoted(address: SocketAddr) {
+    let reads = ["/kv/owner", "/kv", "/watch", "/leases/1", "/members", "/backup", "/healthz"].map(|it| ("GET", it));
+    let writes = [("PUT", "/kv/owner"), ("DELETE", "/kv/owner"), ("POST", "/txn"), ("POST", "/leases")];
+    for (method, path) in reads.into_iter().chain(writes) {
+        let answer = ask(address, method, path, &[], "");
+        assert!(answer.status == 503 && answer.text().contains("data differs"), "{method} {path}: {}", answer.text());
+    }
+    assert_eq!([get(address, "/status").status, get(address, "/metrics").status], [200; 2]);
+}
+
 /// Without their origins, the nodes are like those that an earlier version has restored from different backups.
 #[test]
-fn nodes_with_different_data_report_it() {
+fn a_node_whose_data_differs_is_reported_and_serves_no_client_even_after_a_restart() {
     let (old, address) = single(Engine::Raft, "old", None);
     let [first, second] = ["alice", "bob"].map(|owner| backup_with(&old, address, owner));
     for engine in LOGS {
@@ -130,6 +141,14 @@ fn nodes_with_different_data_report_it() {
         let differs = |line: &str| line.starts_with("synod_state_differs{") && line.ends_with(" 1");
         until("the metric", || get(addresses[1], "/metrics").text().lines().any(differs).then_some(()));
         nodes.tell(&[1], "the data of node 0 differs");
+
+        assert_outvoted(addresses[0]);
+        assert_eq!(owner(addresses[1]), "bob");
+        let record = nodes.data(0).join(synod::runtime::host::FILE);
+        until("the verdict is saved", || fs::read_to_string(&record).ok()?.contains("outvoted").then_some(()));
+        // Without its peers, the node can know the verdict only from its own record.
+        (0..3).for_each(|id| nodes.kill(id));
+        assert_outvoted(nodes.resume(0));
     }
 }
 
