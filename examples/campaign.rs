@@ -15,8 +15,6 @@ impl MemoryStateMachine for Reports {
     type Query = ();
     type Answer = u64;
 
-    const USES_CONTEXT: bool = true;
-
     fn apply_with(&mut self, context: &Context<'_>, token: u64) -> bool {
         let is_leader = context.holds_lock("reporter", token);
         self.0 += u64::from(is_leader);

@@ -14,7 +14,6 @@ impl MemoryStateMachine for Jobs {
     type Query = ();
     type Answer = usize;
 
-    const USES_CONTEXT: bool = true;
     const OUTPUTS: OutputCodec<SystemTime> = OutputCodec::serde();
 
     fn apply_with(&mut self, context: &Context, (job, delay): (String, u32)) -> SystemTime {

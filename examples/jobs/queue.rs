@@ -40,7 +40,6 @@ impl MemoryStateMachine for Queue {
     /// The jobs that are due first.
     type Answer = Vec<(Ticket, Job)>;
 
-    const USES_CONTEXT: bool = true;
     const OUTPUTS: OutputCodec<Option<Ticket>> = OutputCodec::serde();
 
     fn apply_with(&mut self, context: &Context<'_>, command: Command) -> Option<Ticket> {

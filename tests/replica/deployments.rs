@@ -68,8 +68,6 @@ impl MemoryStateMachine for New {
     type Query = ();
     type Answer = (i64, i64);
 
-    const USES_CONTEXT: bool = true;
-
     fn apply_with(&mut self, context: &Context, command: Command) -> i64 {
         self.operations += 1;
         self.balance += match command {

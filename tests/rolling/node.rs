@@ -42,7 +42,6 @@ impl MemoryStateMachine for List {
     type Query = ();
     type Answer = Vec<u64>;
 
-    const USES_CONTEXT: bool = true;
     const OUTPUTS: OutputCodec<[u64; 2]> = OutputCodec::serde();
 
     fn apply_with(&mut self, context: &Context<'_>, number: u64) -> [u64; 2] {

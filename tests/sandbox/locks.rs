@@ -25,8 +25,6 @@ impl MemoryStateMachine for Checks {
     type Query = ();
     type Answer = Vec<Option<String>>;
 
-    const USES_CONTEXT: bool = true;
-
     fn apply_with(&mut self, context: &Context<'_>, token: u64) -> bool {
         self.0.push(context.lock_held_by(token).map(String::from));
         context.holds_lock("lock", token)

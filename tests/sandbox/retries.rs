@@ -38,7 +38,6 @@ impl MemoryStateMachine for Jobs {
     type Query = ();
     type Answer = Vec<Job>;
 
-    const USES_CONTEXT: bool = true;
     const OUTPUTS: OutputCodec<Job> = OutputCodec::serde();
 
     fn apply_with(&mut self, context: &Context, text: String) -> Job {
@@ -55,8 +54,6 @@ impl DiskStateMachine for Jobs {
     type Command = String;
     type Output = Vec<Job>;
     type Part = Job;
-
-    const USES_CONTEXT: bool = true;
 
     fn applied(&self) -> Result<u64, MachineError> {
         Ok(self.0.len() as u64)
@@ -96,7 +93,6 @@ impl MemoryStateMachine for Next {
     type Query = ();
     type Answer = Vec<Job>;
 
-    const USES_CONTEXT: bool = true;
     const OUTPUTS: OutputCodec<String> = OutputCodec::serde();
 
     fn apply_with(&mut self, context: &Context, (text, _): (String, u8)) -> String {
@@ -108,17 +104,19 @@ impl MemoryStateMachine for Next {
     }
 }
 
-/// It implements `apply_with` without declaring that.
+/// It declares no outputs.
 #[derive(Serialize, Deserialize)]
 struct Undeclared;
 
 impl MemoryStateMachine for Undeclared {
     type Command = ();
-    type Output = ();
+    type Output = SystemTime;
     type Query = ();
     type Answer = ();
 
-    fn apply_with(&mut self, _: &Context, (): ()) {}
+    fn apply_with(&mut self, context: &Context, (): ()) -> SystemTime {
+        context.time()
+    }
 
     fn query(&self, (): ()) {}
 }
@@ -337,12 +335,17 @@ async fn a_retry_across_an_upgrade_gets_the_converted_output_and_is_never_applie
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_machine_is_told_which_declaration_it_lacks() {
-    let replica = Replicated::open(Undeclared, Sandbox::new(1).options(0)).await.unwrap();
+async fn a_machine_needs_a_declaration_for_keys_and_none_for_the_time() {
+    let sandbox = Sandbox::new(1);
+    let replica = Replicated::open(Undeclared, sandbox.options(0)).await.unwrap();
     let refusal = replica.propose_with_key("a", ()).await.unwrap_err();
     assert!(refusal.to_string().contains("OutputCodec::serde()"), "{refusal}");
-    let error = replica.propose(()).await.unwrap_err();
-    assert!(error.to_string().contains("const USES_CONTEXT: bool = true;"), "{error}");
+    for _ in 0..2 {
+        sleep(60 * SECOND).await;
+        let before = sandbox.date(0);
+        let time = replica.propose(()).await.unwrap();
+        assert!((before..=sandbox.date(0)).contains(&time), "{time:?}");
+    }
 }
 
 #[tokio::test(start_paused = true)]

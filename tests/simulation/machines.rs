@@ -317,7 +317,6 @@ impl MemoryStateMachine for Versioned {
     type Query = ();
     type Answer = ();
 
-    const USES_CONTEXT: bool = true;
     const OUTPUTS: OutputCodec<Lossy> = OutputCodec::serde();
 
     fn apply_with(&mut self, context: &Context, command: Storing) -> Lossy {

@@ -83,8 +83,6 @@ impl MemoryStateMachine for Ledger {
     type Query = ();
     type Answer = Vec<Entry>;
 
-    const USES_CONTEXT: bool = true;
-
     fn apply_with(&mut self, context: &Context<'_>, command: Command) -> Vec<Entry> {
         assert_eq!(context.index(), self.0.len() as u64 + 1);
         self.push(context.version(), &command)
@@ -117,8 +115,6 @@ impl DiskStateMachine for Ledger {
     type Command = Command;
     type Output = Vec<Entry>;
     type Part = Entry;
-
-    const USES_CONTEXT: bool = true;
 
     fn applied(&self) -> Result<u64, MachineError> {
         Ok(self.0.len() as u64)

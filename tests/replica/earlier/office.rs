@@ -32,7 +32,6 @@ impl MemoryStateMachine for Office {
     type Query = ();
     type Answer = Vec<Stamped>;
 
-    const USES_CONTEXT: bool = true;
     const OUTPUTS: OutputCodec<Stamped> = OutputCodec::serde();
 
     fn apply_with(&mut self, context: &Context<'_>, note: Note) -> Stamped {
@@ -51,8 +50,6 @@ impl DiskStateMachine for Office {
     type Command = Note;
     type Output = Vec<Stamped>;
     type Part = Stamped;
-
-    const USES_CONTEXT: bool = true;
 
     fn applied(&self) -> Result<u64, MachineError> {
         Ok(self.0.len() as u64)

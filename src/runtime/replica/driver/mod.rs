@@ -130,7 +130,7 @@ impl<O: Send + 'static> Driver<O> {
         Driver {
             deployment: Deployment::new(program, shared.participant.is_withdrawing()),
             clocks: Clocks::new(shared.id.into()),
-            reads_clocks: shared.declared.uses_context || shared.declared.retries == Retries::Keys,
+            reads_clocks: shared.declared.can_read_time || shared.declared.retries == Retries::Keys,
             is_missing_time: false,
             node,
             applier,
@@ -337,6 +337,8 @@ impl<O: Send + 'static> Driver<O> {
         }
         self.shared.members.follow(&view.roster.addresses(), view.configuration, !view.is_changing);
         self.compare_programs(0);
+        // The first command would otherwise wait for the next tick.
+        self.read_new_clocks();
         self.senders.status.report(&self.shared);
     }
 

@@ -35,7 +35,7 @@ impl<O: Send + 'static> Driver<O> {
     pub(super) fn stamp(&mut self) -> Stamp {
         let configuration = self.shared.view.borrow().configuration;
         let time = self.reads_clocks.then(|| self.clocks.time(configuration, now())).flatten();
-        Stamp { time, is_for_all: self.shared.declared.uses_context }
+        Stamp { time, is_for_all: self.shared.declared.can_read_time }
     }
 
     /// A command waits for the time.

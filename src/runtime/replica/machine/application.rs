@@ -92,7 +92,9 @@ pub(crate) trait Application: Send + 'static {
 /// What the machine's trait declares.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Declared {
-    pub uses_context: bool,
+    /// Whether the trait passes a [`Context`](super::context::Context). Every command then gets the time, because no
+    /// exact test shows beforehand whether a machine reads it.
+    pub can_read_time: bool,
     pub retries: Retries,
     /// Whether it is that of a [standalone](super::locks::standalone) cluster of locks.
     pub has_only_locks: bool,

@@ -1,8 +1,6 @@
 //! What a state machine knows about a command besides its content.
 
 use super::runtime_state::RuntimeState;
-use crate::runtime::replica::error::MachineError;
-use std::cell::Cell;
 use std::fmt;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -14,14 +12,12 @@ pub struct Context<'a> {
     time: SystemTime,
     /// `None` for a machine on disk, and in tests.
     pub(super) runtime: Option<&'a RuntimeState>,
-    /// Set by the default `apply_with`, so it stays `false` exactly if the machine has its own.
-    is_ignored: Cell<bool>,
 }
 
 impl<'a> Context<'a> {
     /// Creates a context, for a test that calls a machine directly.
     pub fn new(index: u64, version: u32, time: SystemTime) -> Self {
-        Context { index, version, time, runtime: None, is_ignored: Cell::new(false) }
+        Context { index, version, time, runtime: None }
     }
 
     pub(super) fn on_replica(index: u64, version: u32, millis: u64, runtime: Option<&'a RuntimeState>) -> Self {
@@ -60,18 +56,6 @@ impl<'a> Context<'a> {
     /// [`Sandbox::set_date`](super::Sandbox::set_date) gives a simulated machine a wrong clock.
     pub fn time(&self) -> SystemTime {
         self.time
-    }
-
-    pub(crate) fn ignore(&self) {
-        self.is_ignored.set(true);
-    }
-
-    /// Fails after a call of the machine's own `apply_with`, unless it has declared that. Its time would stand still.
-    pub(crate) fn check_declared(&self, uses_context: bool) -> Result<(), MachineError> {
-        if uses_context || self.is_ignored.get() {
-            return Ok(());
-        }
-        Err("it implements `apply_with`, so it must also declare `const USES_CONTEXT: bool = true;`".into())
     }
 }
 

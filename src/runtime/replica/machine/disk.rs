@@ -30,10 +30,6 @@ pub trait DiskStateMachine: Send + 'static {
     /// A part of a snapshot, such as one row. Only a few parts are in memory at a time.
     type Part: Serialize + DeserializeOwned + 'static;
 
-    /// Must be `true` if the machine implements [`apply_with`](Self::apply_with). See
-    /// [`MemoryStateMachine::USES_CONTEXT`](super::MemoryStateMachine::USES_CONTEXT).
-    const USES_CONTEXT: bool = false;
-
     /// Set it to [`OutputCodec::serde()`] to use [sessions](super::Replica::propose_once). A replica then keeps a copy
     /// of the outputs that a retry may need. Without it, only the first attempt at each replica gets the output.
     const OUTPUTS: OutputCodec<Self::Output> = OutputCodec::none();
@@ -43,10 +39,8 @@ pub trait DiskStateMachine: Send + 'static {
 
     /// Applies a command, whose [index](Context::index) is one more than the last. The change need not be durable yet.
     ///
-    /// It needs [`USES_CONTEXT`](Self::USES_CONTEXT). A replica calls only this method, whose default calls
-    /// [`apply`](Self::apply).
+    /// A replica calls only this method, whose default calls [`apply`](Self::apply).
     fn apply_with(&mut self, context: &Context<'_>, command: Self::Command) -> Result<Self::Output, MachineError> {
-        context.ignore();
         self.apply(context.index(), command)
     }
 
@@ -101,7 +95,7 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
     }
 
     fn declared(&self) -> Declared {
-        Declared { uses_context: M::USES_CONTEXT, retries: Retries::Sessions, has_only_locks: false }
+        Declared { can_read_time: true, retries: Retries::Sessions, has_only_locks: false }
     }
 
     fn applied(&self) -> Result<u64, MachineError> {
@@ -112,9 +106,7 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
     fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<M::Output>, MachineError> {
         let time = invocation.envelope.map_or(0, |envelope| envelope.time);
         let context = Context::on_replica(invocation.index, invocation.version, time, None);
-        let output = self.0.apply_with(&context, encoding::decode(invocation.command)?)?;
-        context.check_declared(M::USES_CONTEXT)?;
-        Ok(Effect::Applied(output))
+        self.0.apply_with(&context, encoding::decode(invocation.command)?).map(Effect::Applied)
     }
 
     fn digest(&self) -> Result<Option<Digest>, MachineError> {

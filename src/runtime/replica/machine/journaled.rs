@@ -20,7 +20,8 @@ use std::any::Any;
 pub(crate) trait State: Sized + Send + 'static {
     type Output: Send + 'static;
 
-    const USES_CONTEXT: bool = false;
+    /// See [`Declared::can_read_time`].
+    const CAN_READ_TIME: bool;
     const OUTPUTS: OutputCodec<Self::Output> = OutputCodec::none();
 
     fn format() -> Format;
@@ -124,7 +125,7 @@ impl<S: State> Application for Journaled<S> {
     fn declared(&self) -> Declared {
         let has_only_locks = self.whole.state.value().is::<Queues>();
         let retries = if S::OUTPUTS.keeps_outputs() { Retries::Keys } else { Retries::Unsupported };
-        Declared { uses_context: S::USES_CONTEXT, retries, has_only_locks }
+        Declared { can_read_time: S::CAN_READ_TIME, retries, has_only_locks }
     }
 
     fn runtime(&self) -> Option<&RuntimeState> {

@@ -29,18 +29,12 @@ pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
     /// The answer to a query.
     type Answer: Send + 'static;
 
-    /// Must be `true` if the machine implements [`apply_with`](Self::apply_with). Otherwise the replica stops at the
-    /// first command, and says so.
-    ///
-    /// It puts the time on each command.
-    const USES_CONTEXT: bool = false;
-
     /// Set it to [`OutputCodec::serde()`] to use [keys](super::Replica::propose_with_key). Every replica then stores
     /// the outputs that a retry may need.
     const OUTPUTS: OutputCodec<Self::Output> = OutputCodec::none();
 
-    /// Applies a command, with its index, version and time. It needs [`USES_CONTEXT`](Self::USES_CONTEXT). A replica
-    /// calls only this method, whose default calls [`apply`](Self::apply).
+    /// Applies a command, with its index, version and time. A replica calls only this method, whose default calls
+    /// [`apply`](Self::apply).
     ///
     /// ```
     /// use std::time::{Duration, SystemTime};
@@ -56,7 +50,6 @@ pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
     /// #   type Answer = ();
     /// #   fn query(&self, (): ()) {}
     ///
-    ///     const USES_CONTEXT: bool = true;
     ///     const OUTPUTS: OutputCodec<SystemTime> = OutputCodec::serde();
     ///
     ///     fn apply_with(&mut self, context: &Context, (text, seconds): (String, u32)) -> SystemTime {
@@ -67,7 +60,6 @@ pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
     /// }
     /// ```
     fn apply_with(&mut self, context: &Context<'_>, command: Self::Command) -> Self::Output {
-        context.ignore();
         self.apply(context.index(), command)
     }
 
@@ -100,7 +92,7 @@ pub(crate) struct Ordinary<M>(pub M);
 impl<M: MemoryStateMachine> State for Ordinary<M> {
     type Output = M::Output;
 
-    const USES_CONTEXT: bool = M::USES_CONTEXT;
+    const CAN_READ_TIME: bool = true;
     const OUTPUTS: OutputCodec<M::Output> = M::OUTPUTS;
 
     fn format() -> Format {
@@ -112,9 +104,7 @@ impl<M: MemoryStateMachine> State for Ordinary<M> {
     }
 
     fn apply(&mut self, context: &Context<'_>, command: &[u8]) -> Result<M::Output, MachineError> {
-        let output = self.0.apply_with(context, encoding::decode(command)?);
-        context.check_declared(M::USES_CONTEXT)?;
-        Ok(output)
+        Ok(self.0.apply_with(context, encoding::decode(command)?))
     }
 
     fn read(&self, _: &[u8]) -> Result<Option<M::Output>, MachineError> {
@@ -172,6 +162,7 @@ where
 {
     type Output = M::Output;
 
+    const CAN_READ_TIME: bool = false;
     const OUTPUTS: OutputCodec<M::Output> = OutputCodec::serde();
 
     fn format() -> Format {

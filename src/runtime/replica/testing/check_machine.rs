@@ -80,9 +80,7 @@ where
 
 fn apply<M: MemoryStateMachine>(machine: &mut M, index: u64, command: &Encoded) -> M::Output {
     let context = Context::new(index, VERSION, UNIX_EPOCH + START + Duration::from_secs(index - 1));
-    let output = machine.apply_with(&context, decode(&command.bytes));
-    context.check_declared(M::USES_CONTEXT).unwrap_or_else(|error| panic!("the state machine is invalid: {error}"));
-    output
+    machine.apply_with(&context, decode(&command.bytes))
 }
 
 /// A replica answers a retry with the output that it has stored.

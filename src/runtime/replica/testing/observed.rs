@@ -253,7 +253,7 @@ impl<A: Application> Application for Observed<A> {
     fn declared(&self) -> Declared {
         let mut declared = self.machine.declared();
         if self.observer.uses_envelopes {
-            declared.uses_context = true;
+            declared.can_read_time = true;
         } else if declared.retries == Retries::Keys {
             declared.retries = Retries::Unsupported;
         }
@@ -363,7 +363,7 @@ struct Numbered<S>(S);
 impl<S: State> State for Numbered<S> {
     type Output = S::Output;
 
-    const USES_CONTEXT: bool = S::USES_CONTEXT;
+    const CAN_READ_TIME: bool = S::CAN_READ_TIME;
     const OUTPUTS: OutputCodec<S::Output> = S::OUTPUTS;
 
     fn format() -> Format {

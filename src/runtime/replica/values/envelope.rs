@@ -1,6 +1,6 @@
 //! What the runtime adds to a command: the time, and the key under which its output is kept.
 //!
-//! No envelope is written for an application that needs none.
+//! A command has none if its machine cannot read the time, and it has no key.
 
 use super::encoding::{Blob, RUNTIME};
 use super::lock::Operation;

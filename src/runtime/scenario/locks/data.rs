@@ -23,8 +23,6 @@ impl MemoryStateMachine for Writes {
     type Query = ();
     type Answer = ();
 
-    const USES_CONTEXT: bool = true;
-
     fn apply_with(&mut self, context: &Context<'_>, (name, token): (String, u64)) -> Verdict {
         if !context.holds_lock(&name, token) {
             return Verdict::Rejected;
