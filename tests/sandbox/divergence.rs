@@ -51,7 +51,7 @@ mod pairs {
 }
 
 /// Saves a hash set as one string, in its order of iteration.
-mod letters {
+pub mod letters {
     use super::*;
 
     pub fn serialize<S: serde::Serializer>(letters: &HashSet<char>, serializer: S) -> Result<S::Ok, S::Error> {

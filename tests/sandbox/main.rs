@@ -17,6 +17,7 @@ mod orchestrator;
 mod pbft_programs;
 mod pbft_types;
 mod releases;
+mod replays;
 mod restarts;
 mod retries;
 mod reuse;

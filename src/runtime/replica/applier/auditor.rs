@@ -31,7 +31,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// The field of the member record that says whether the state must be replaced.
-pub(super) const DIVERGED: &str = "diverged";
+pub(crate) const DIVERGED: &str = "diverged";
 
 /// The minimum time between two markers, within which the peers get a digest.
 const INTERVAL: Tunable<Duration> =

@@ -16,6 +16,8 @@ mod sender;
 mod spool;
 mod thread;
 
+pub(super) use auditor::DIVERGED;
+
 use crate::runtime::env::{self, Tunable, invariant};
 use crate::runtime::replica::error::{Error, catch_panic};
 use crate::runtime::replica::log::transfer::Transfer;

@@ -1,6 +1,7 @@
 //! The loop of the machine's thread.
 
 mod commands;
+mod digests;
 mod first_state;
 mod invariants;
 mod transfers;
@@ -60,6 +61,7 @@ pub(super) struct Thread<A: Application> {
     full_since: Option<Instant>,
     upgrade: upgrade::Progress,
     auditor: Auditor,
+    recorder: digests::Recorder,
     next_poll: Instant,
     outputs: Outputs<A>,
     answers: Answers<A::Output>,
@@ -83,6 +85,7 @@ impl<A: Application> Thread<A> {
             full_since: None,
             upgrade: upgrade::Progress::new(shared.participant),
             auditor: Auditor::new(shared.clone()),
+            recorder: digests::Recorder::new(),
             next_poll: Instant::now(),
             outputs: Outputs::new(),
             answers,
@@ -141,6 +144,7 @@ impl<A: Application> Thread<A> {
             self.mailbox.send(Input::Propose(marker));
         }
         self.examine();
+        self.poll_digest().map_err(Error::machine)?;
         self.poll_upgrade()
     }
 
@@ -148,7 +152,7 @@ impl<A: Application> Thread<A> {
         self.machine.journal().is_some_and(Journal::is_rewriting)
     }
 
-    /// A snapshot spares the next start a replay, which a changed `apply` would give another result.
+    /// A snapshot spares the next start a replay, which a changed `apply` would fail.
     fn checkpoint(&mut self) -> Result<(), MachineError> {
         self.flush()?;
         if self.shared.members.deleted().is_none() {
@@ -256,7 +260,7 @@ impl<A: Application> Thread<A> {
 
     fn sample(&mut self) -> Result<(), MachineError> {
         let start = Instant::now();
-        let digest = match self.saving(|machine| machine.digest()) {
+        let digest = match self.digest() {
             Err(error) if !A::IS_ON_DISK => {
                 tracing::error!("cannot compare the state with the other replicas: {error}");
                 None

@@ -9,6 +9,7 @@ use super::runtime_state::RuntimeState;
 use crate::runtime::codec::{Digest, Encoding, Format, Specimen};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::storage::journal::{CHUNK, Journal, Snapshot};
+use crate::runtime::replica::storage::recorded_digest::{RecordedDigest, ReplayDiffers};
 use crate::runtime::replica::storage::state_file::Medium;
 use crate::runtime::replica::values::encoding::{self, Blob, Chunks, OwnedChunks, Parts};
 use crate::runtime::replica::values::envelope::Envelope;
@@ -63,6 +64,17 @@ impl<S: State> Whole<S> {
         Ok(Box::new(encoding::rechunk(own, size).chain(self.state.snapshot(size, encoding)?)))
     }
 
+    fn digest(&self) -> Result<Digest, MachineError> {
+        let mut digest = self.state.digest()?;
+        self.runtime.add_to_digest(&mut digest);
+        Ok(digest)
+    }
+
+    /// Fails if the state is not the one that had this digest.
+    fn check(&self, expected: &RecordedDigest) -> Result<(), MachineError> {
+        Ok(expected.check(self.digest()?, || self.state.specimen().is_reproducible())?)
+    }
+
     /// Applies an entry of a journal with this tag.
     fn replay(&mut self, index: u64, tag: Tag, entry: &[u8], upgrades: &Upgrades) -> Result<(), MachineError> {
         let (envelope, stored) = Envelope::split(tag, entry)?;
@@ -83,6 +95,8 @@ impl<S: State> Journaled<S> {
     }
 
     fn replay(&mut self) -> Result<(), MachineError> {
+        // A later replay follows a peer's snapshot, which replaces the state that had the digest.
+        let expected = self.journal.expected.take();
         let Some((header, mut reader)) = self.journal.file.open()? else { return Ok(()) };
         let upgrades = self.journal.upgrades.clone();
         upgrades.since(header.tag)?;
@@ -91,7 +105,11 @@ impl<S: State> Journaled<S> {
             self.whole = self.whole.restored(&mut parts, &upgrades)?;
         }
         drop(parts);
-        let mut apply = |index, tag, entry: &[u8]| self.whole.replay(index, tag, entry, &upgrades);
+        let mut apply = |index, tag, entry: &[u8]| {
+            self.whole.replay(index, tag, entry, &upgrades)?;
+            let expected = expected.filter(|it| it.lineage == header.lineage && it.index == index);
+            expected.map_or(Ok(()), |expected| self.whole.check(&expected))
+        };
         self.journal.replay(&header, reader, &mut apply)
     }
 
@@ -169,7 +187,7 @@ impl<S: State> Application for Journaled<S> {
     }
 
     fn load(&mut self) -> Result<(), MachineError> {
-        self.replay().map_err(|error| self.journal.file.named(error))
+        self.replay().map_err(|error| if error.is::<ReplayDiffers>() { error } else { self.journal.file.named(error) })
     }
 
     fn applied(&self) -> Result<u64, MachineError> {
@@ -190,9 +208,7 @@ impl<S: State> Application for Journaled<S> {
     }
 
     fn digest(&self) -> Result<Option<Digest>, MachineError> {
-        let mut digest = self.whole.state.digest()?;
-        self.whole.runtime.add_to_digest(&mut digest);
-        Ok(Some(digest))
+        self.whole.digest().map(Some)
     }
 
     fn specimen(&self) -> Option<Box<dyn Specimen + '_>> {

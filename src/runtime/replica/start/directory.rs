@@ -9,13 +9,15 @@ use crate::runtime::env::{self, fs};
 use crate::runtime::host::Members;
 use crate::runtime::migrate;
 use crate::runtime::node::hosting::Site;
+use crate::runtime::replica::applier::DIVERGED;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::engine::Consensus;
 use crate::runtime::replica::log::stand_in::StandIn;
 use crate::runtime::replica::machine::application::Application;
 use crate::runtime::replica::storage::journal::Journal;
+use crate::runtime::replica::storage::recorded_digest::{RecordedDigest, ReplayDiffers};
 use crate::runtime::replica::storage::state_file::Medium;
-use crate::runtime::replica::storage::{INITIAL, RECORD, STATE};
+use crate::runtime::replica::storage::{DIGEST, INITIAL, RECORD, STATE};
 use crate::runtime::replica::values::encoding::{self, Unencodable};
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::tagged::Tagged;
@@ -274,13 +276,18 @@ impl<'s, A: Application> Start<'s, A> {
         if !is_unreadable {
             self.compare_initial_state(reader, has_changed_types)?;
         }
+        let expected = self.expected_digest(reader)?;
         let Start { machine, options, members, state, .. } = self;
         if let Some(journal) = machine.journal_mut() {
             state.sync_or_rewrite().map_err(|error| Error::machine(state.named(error.into())))?;
             *journal = Journal::new(state.clone(), reader.clone(), options.limits.journal());
             journal.encoding = members.encoding();
+            journal.expected = expected;
         }
-        machine.load().map_err(Error::machine)?;
+        machine.load().map_err(|error| match error.downcast::<ReplayDiffers>() {
+            Ok(differs) => Error::Invalid(differs.to_string()),
+            Err(error) => Error::machine(error),
+        })?;
         if let Some(journal) = machine.journal_mut() {
             // From now on it may have postcard of this program's own types.
             journal.upgrades = options.upgrades.clone();
@@ -294,6 +301,19 @@ impl<'s, A: Application> Start<'s, A> {
             migrate::state_file::convert(&file.0).map_err(Error::store)?;
         }
         Ok(())
+    }
+
+    /// Returns the digest that this program's replay must reach, if it can compute a comparable one.
+    fn expected_digest(&self, reader: &Upgrades) -> Result<Option<RecordedDigest>, Error> {
+        // A state that has diverged is replaced before it serves, and the fix for that may well change `apply`.
+        if A::IS_ON_DISK || !self.options.compares_states || self.members.get(DIVERGED) == Some(true) {
+            return Ok(None);
+        }
+        let file = Medium(self.site.directory.join(DIGEST));
+        let recorded = RecordedDigest::read(&file.0).map_err(|error| Error::machine(file.named(error.into())))?;
+        let version = self.program.version();
+        let unconverted = recorded.filter(|recorded| !reader.converts_parts_of(recorded.version));
+        Ok(unconverted.and_then(|recorded| recorded.for_program(version, &self.program.formats[&version].part)))
     }
 
     /// Fails if the initial state has changed. The machine must not be loaded yet.

@@ -54,7 +54,8 @@ impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
     /// # Errors
     ///
     /// - [`Error::Invalid`] if the options are invalid, or the initial state or the [encoding](super::Upgrade) differs
-    ///   from that of the directory.
+    ///   from that of the directory, or a [changed `apply`](super::Upgrade#a-changed-apply) gives stored commands
+    ///   another effect.
     /// - [`Error::LostState`] if the directory is incomplete, or is empty although a peer knows this replica.
     /// - [`Error::Machine`] if the machine fails, or its file is damaged.
     /// - [`Error::Node`] if the address is in use, or the directory is in use, damaged, or another replica's.

@@ -189,6 +189,9 @@ impl Options {
     ///
     /// The interval between comparisons is 100 times the duration of a digest, at least 3 s and at most 10 minutes.
     ///
+    /// A machine in memory also records digests for its journal, which detect a
+    /// [changed `apply`](Upgrade#a-changed-apply) at the next start. `false` turns that off too.
+    ///
     /// Calls wait during a digest. Until the next comparison, a replica that differs can give wrong answers.
     ///
     /// # What counts as a difference

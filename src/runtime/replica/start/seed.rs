@@ -16,7 +16,7 @@ use crate::runtime::replica::log::stand_in::StandIn;
 use crate::runtime::replica::machine::application::{self, Application};
 use crate::runtime::replica::members::roster::Roster;
 use crate::runtime::replica::storage::state_file::{Header, Medium, open_backup};
-use crate::runtime::replica::storage::{INITIAL, RECORD, STATE};
+use crate::runtime::replica::storage::{DIGEST, INITIAL, RECORD, STATE};
 use crate::runtime::replica::versions::program::{PROGRAM, Program};
 use crate::runtime::store::disk::{Changes, owner_of};
 use crate::runtime::store::{Disk, Owner};
@@ -117,7 +117,7 @@ pub(crate) fn read_survivor<E: Consensus>(survivor: &Path, site: &Site, is_on_di
         let owner = Owner { algorithm: site.owner.algorithm.clone(), ..owner_of(&storage)? };
         let saved = Disk::<E::Storage, Changes>::read(&storage, &owner)?.ok_or("that replica has never run")?;
         let record = Members::read(&survivor.join(RECORD), owner)?.ok_or("it has no member record")?;
-        for name in [STATE, INITIAL] {
+        for name in [STATE, INITIAL, DIGEST] {
             Medium(survivor.join(name)).copy_to(&site.directory.join(name))?;
         }
         let durable = E::durable(&saved);

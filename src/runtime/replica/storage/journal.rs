@@ -13,9 +13,10 @@
 mod invariants;
 
 use super::NoSpace;
+use super::recorded_digest::RecordedDigest;
 use super::state_file::{Header, Medium, Reader, Rewrite};
 use crate::runtime::codec::Encoding;
-use crate::runtime::env::{Tunable, invariant};
+use crate::runtime::env::{self, Tunable, invariant};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{self, Blob, OwnedChunks, Unencodable, Values};
 use crate::runtime::replica::values::envelope::Envelope;
@@ -54,6 +55,10 @@ pub(crate) struct Journal {
     /// The index of the last command.
     pub index: u64,
     pub version: u32,
+    /// See [`Header::lineage`].
+    pub lineage: u64,
+    /// The digest that the next replay must reach.
+    pub expected: Option<RecordedDigest>,
     /// The encoding of the next snapshot.
     pub encoding: Encoding,
     /// Pins a journal that has the program's version.
@@ -78,6 +83,8 @@ impl Journal {
             flushed: 0,
             index: 0,
             version: 0,
+            lineage: env::random(),
+            expected: None,
             encoding: Encoding::Cbor,
             is_held: false,
             lengths: None,
@@ -106,6 +113,11 @@ impl Journal {
         self.retry_length == 0 && self.lengths.is_some_and(|(_, snapshot)| snapshot < SMALL.get())
     }
 
+    /// Returns whether a replay of the file would apply the command with this index.
+    pub fn replays(&self, index: u64) -> bool {
+        self.lengths.is_some() && self.base < index && index <= self.flushed
+    }
+
     /// Reads the commands that follow the snapshot. Those after a damaged frame are dropped. If they were flushed, the
     /// replica finds that it has lost state.
     pub fn replay(
@@ -115,6 +127,7 @@ impl Journal {
         apply: &mut dyn FnMut(u64, Tag, &[u8]) -> Result<(), MachineError>,
     ) -> Result<(), MachineError> {
         self.version = header.tag.version;
+        self.lineage = header.lineage;
         self.base = header.index;
         self.index = header.index;
         let snapshot = reader.position();
@@ -135,6 +148,7 @@ impl Journal {
     pub fn restart(&mut self, index: u64, version: u32) {
         (self.base, self.flushed, self.index) = (index, index, index);
         (self.version, self.lengths, self.is_held) = (version, None, false);
+        self.lineage = env::random();
         self.pending.clear();
     }
 
@@ -201,7 +215,7 @@ impl Journal {
     /// Replaces the snapshot with one that is no earlier, and keeps the commands after it.
     pub fn rebase(&mut self, index: u64, version: u32, parts: encoding::Parts<'_>) -> Result<(), MachineError> {
         self.rewrite = None;
-        let header = Header::new(version, index, None);
+        let header = Header::of_journal(version, index, env::random());
         let mut commands = self.commands_after(index)?;
         let mut frames = encoding::frames(&mut commands, CHUNK.get());
         let written = self.file.replace_journal(&header, &mut encoding::rechunk(parts, CHUNK.get()), &mut frames);
@@ -221,6 +235,7 @@ impl Journal {
             }
         };
         (self.base, self.version, self.index) = (index, version, self.index.max(index));
+        self.lineage = header.lineage;
         self.on_written(length, length);
         Ok(())
     }
@@ -282,7 +297,7 @@ impl Journal {
             Ok(rewrite)
         } else {
             self.retry_length = self.lengths.map_or(0, |(length, _)| 2 * (length + self.pending.len() as u64));
-            let header = Header::new(self.version, self.index, None);
+            let header = Header::of_journal(self.version, self.index, self.lineage);
             Rewrite::begin(&self.file, header, snapshot(self.encoding)?)
         };
         let written = rewrite.and_then(|mut rewrite| Ok((rewrite.advance(bytes)?, rewrite)));

@@ -5,6 +5,7 @@
 //! - **Invariant:** a flushed journal gives the machine's state, with each command once.
 
 pub mod journal;
+pub mod recorded_digest;
 pub mod state_file;
 
 use std::{fmt, io};
@@ -14,6 +15,9 @@ pub(crate) const RECORD: &str = "replica.json";
 
 /// The journal of a machine in memory.
 pub(crate) const STATE: &str = "replica.state";
+
+/// The last digest of the states that the journal gives.
+pub(crate) const DIGEST: &str = "replica.digest";
 
 /// The initial state of a machine in memory.
 pub(crate) const INITIAL: &str = "replica.initial";

@@ -27,6 +27,10 @@ pub(crate) struct Header {
     pub index: u64,
     /// Only a backup has this.
     pub backup: Option<Provenance>,
+    /// In a journal, a random number that changes whenever its state does not follow from the previous file's. It ties
+    /// a [digest](super::recorded_digest) to the journal. It is 0 in other files, and in those of Synod 0.1.1.
+    #[serde(default)]
+    pub lineage: u64,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -43,7 +47,11 @@ pub(crate) struct Provenance {
 
 impl Header {
     pub fn new(version: u32, index: u64, backup: Option<Provenance>) -> Self {
-        Header { format: FORMAT, tag: Tag::new(version, Encoding::Cbor), index, backup }
+        Header { format: FORMAT, tag: Tag::new(version, Encoding::Cbor), index, backup, lineage: 0 }
+    }
+
+    pub fn of_journal(version: u32, index: u64, lineage: u64) -> Self {
+        Header { lineage, ..Header::new(version, index, None) }
     }
 }
 

@@ -44,10 +44,19 @@ type Convert = dyn Fn(&[u8]) -> Result<Option<Vec<u8>>, MachineError> + Send + S
 ///
 /// # A changed `apply`
 ///
-/// If a release changes `apply` and ignores the version, the replicas still begin the version with equal states. Each
-/// takes the last snapshot of the old release, and replays the later commands with the new one. Their effects differ
-/// from the acknowledged ones if a replica on trial has answered an earlier command, or if the old release was killed
-/// before its snapshot.
+/// A machine in memory replays the commands after its last snapshot at a start. It records a digest of its state a
+/// second or two after it falls idle, and every 5 s while it does not; less often if that would take over 1% of its
+/// time. If the replay gives another digest, `open` fails with [`Error::Invalid`](super::Error::Invalid) and changes
+/// nothing. The [rules](super::Options::compare_states) are those by which a replica differs from its peers. After a
+/// [shutdown](super::Replica::shutdown), there is nothing to replay.
+///
+/// No digest covers the commands after the last one, those of a trial, or a release with another type of state. If a
+/// release changes `apply` for those and ignores the version, their effects differ from the acknowledged ones. The
+/// replicas still begin the version with equal states: each takes the last snapshot of the old release, and replays
+/// the later commands with the new one.
+///
+/// A change of the state's type that the [record of types](#what-is-checked) cannot see looks like a changed `apply`.
+/// Start the old release once more, and shut it down.
 ///
 /// A [`StateMachine`](crate::consensus::replicated_log::StateMachine) gets no version. Let `up` convert its old
 /// commands to a variant with the old behavior.
