@@ -79,7 +79,7 @@ async fn a_restarted_acceptor_keeps_its_promise_and_its_vote() {
 
 #[tokio::test]
 async fn a_process_without_storage_needs_no_store() {
-    let hub = Hub::reliable();
+    let hub = Hub::new();
     let mut members = Vec::new();
     for id in 0..3 {
         members.push(

@@ -16,7 +16,7 @@ use synod::step::Misuse;
 /// Starts and stops a node twice with one store, and returns the outcome of the second start.
 async fn restart<A: Module + Clone>(actor: A, is_allowed: bool) -> Result<(), Error> {
     let store = Memory::<<A as Actor>::Storage>::new();
-    let node = || Node::builder(actor.clone()).processes(1).transport(Hub::reliable().transport()).store(store.clone());
+    let node = || Node::builder(actor.clone()).processes(1).transport(Hub::new().transport()).store(store.clone());
     node().start().await.unwrap().shutdown().await.unwrap();
     let again = if is_allowed { node().allow_restart() } else { node() };
     again.start().await?.shutdown().await
@@ -45,13 +45,13 @@ async fn a_restart_succeeds_if_the_algorithm_recovers_or_the_application_allows_
 
 #[tokio::test]
 async fn the_first_start_without_a_store_is_no_restart() {
-    let node = Node::builder(Central::new()).processes(1).transport(Hub::reliable().transport());
+    let node = Node::builder(Central::new()).processes(1).transport(Hub::new().transport());
     node.start().await.unwrap().shutdown().await.unwrap();
 }
 
 #[tokio::test]
 async fn a_hub_refuses_a_new_run_while_a_peer_of_the_earlier_one_is_up() {
-    let hub = Hub::reliable();
+    let hub = Hub::new();
     let start = |id| Node::builder(Central::new()).id(id).processes(2).transport(hub.transport()).start();
     let nodes = [start(0).await.unwrap(), start(1).await.unwrap()];
     for (id, node) in nodes.iter().enumerate() {

@@ -22,7 +22,8 @@ use synod::stack::{Both, Many, Stack, linked};
 
 /// Returns the algorithm for which a node on a lossy transport refuses `actor`, or an empty text if it starts.
 async fn refused<A: Module>(actor: A) -> String {
-    let node = Node::builder(actor).processes(3).transport(Hub::new().transport()).store(Memory::new());
+    let lossy = Hub::new().transport().with_queue(8);
+    let node = Node::builder(actor).processes(3).transport(lossy).store(Memory::new());
     match node.start().await {
         Ok(_) => String::new(),
         Err(Error::Links { algorithm, .. }) => algorithm,
@@ -92,8 +93,8 @@ async fn a_refusal_names_the_remedy_and_creates_no_directory() {
 }
 
 #[tokio::test]
-async fn a_reliable_hub_delivers_a_long_backlog_to_a_node_that_starts_later() {
-    let hub = Hub::reliable();
+async fn a_hub_provides_reliable_links_despite_a_long_backlog_and_a_late_start() {
+    let hub = Hub::new();
     let start = |id| Node::builder(BestEffort::new(2)).id(id).processes(2).transport(hub.transport()).start();
     let sender = start(0).await.unwrap();
     let payloads = 0..=synod::runtime::transport::memory::QUEUE;

@@ -25,7 +25,7 @@ impl<A: Runnable> InMemory<A> {
         directory: impl Into<PathBuf>,
     ) -> Self {
         let stores = (0..nodes).map(|_| Memory::new()).collect();
-        InMemory { name: name.into(), make: Box::new(make), stores, hub: Hub::reliable(), directory: directory.into() }
+        InMemory { name: name.into(), make: Box::new(make), stores, hub: Hub::new(), directory: directory.into() }
     }
 
     /// Starts `node`, or restarts it with what it has saved.

@@ -19,6 +19,10 @@ impl Assumptions {
         declarations.map(Assumptions).map_err(|panic| Error::Panicked(env::panic_message(&*panic)))
     }
 
+    pub fn needs_reliable_links(&self) -> bool {
+        self.0.missing_links(Links::FAIR_LOSS).is_some()
+    }
+
     /// Refuses a transport with weaker links, or with a lower limit for messages, than the actor needs.
     pub fn check_transport(&self, links: Links, message_limit: Option<usize>) -> Result<(), Error> {
         if let Some((algorithm, assumed)) = self.0.missing_links(links) {

@@ -24,6 +24,7 @@ use super::timers::{Durations, Override};
 use super::transport_source::{Named, OverTcp, TransportSource};
 use super::volatile::Volatile;
 use crate::event::Module;
+use crate::link_model::Links;
 use crate::random::Random;
 use crate::runtime::env::{self, Tunable, invariant};
 use crate::runtime::host::{Members, Remedy};
@@ -343,7 +344,8 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         let assumptions = Assumptions::of(&actor, config.id)?;
         let mut transport = transport.open(&config).await?;
         let message_limit = transport.as_tcp().map(|tcp| tcp.settings().message_limit());
-        assumptions.check_transport(transport.links(), message_limit)?;
+        let links = if assumptions.needs_reliable_links() { transport.strengthen_links() } else { Links::FAIR_LOSS };
+        assumptions.check_transport(links, message_limit)?;
         let host = match (parts.host, store.owner().cloned().zip(store.on_disk()), transport.as_tcp()) {
             (None, Some((owner, (directory, history))), Some(tcp)) if !tcp.has_store() => {
                 let (directory, config) = (directory.to_path_buf(), config.clone());

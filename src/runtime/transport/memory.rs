@@ -4,7 +4,8 @@
 //! nodes stay in order. If a recipient stops reading, the oldest messages to it are dropped. A restarted node replaces
 //! its previous incarnation.
 //!
-//! A [reliable](Hub::reliable) hub loses no message between nodes that stay up.
+//! An algorithm that [assumes reliable links](crate::link_model) gets FIFO perfect ones, so that it needs no `linked`.
+//! No queue then drops its messages, and those to a node that has never started wait for it.
 
 use super::counters::Line;
 use super::{Addresses, Counters, Identity, Inbound, Outbox, Transport};
@@ -26,11 +27,11 @@ pub const QUEUE: usize = 16_384;
 #[derive(Debug)]
 pub struct Hub<W> {
     nodes: Arc<Mutex<Nodes<W>>>,
-    /// Only a reliable hub has it. It is locked after `nodes`.
-    held: Option<Arc<Mutex<Held<W>>>>,
+    /// It is locked after `nodes`.
+    held: Arc<Mutex<Held<W>>>,
 }
 
-/// The messages to each node that has yet to start, by cluster and ID. A node that has started has `None`.
+/// The reliable messages to each node that has yet to start, by cluster and ID. A node that has started has `None`.
 type Held<W> = BTreeMap<(String, Id), Option<Vec<(Inbound<W>, Arc<Line>)>>>;
 
 /// By cluster and id.
@@ -44,7 +45,7 @@ impl<W> Clone for Hub<W> {
 
 impl<W> Default for Hub<W> {
     fn default() -> Self {
-        Hub { nodes: Arc::default(), held: None }
+        Hub { nodes: Arc::default(), held: Arc::default() }
     }
 }
 
@@ -54,16 +55,9 @@ impl<W> Hub<W> {
         Self::default()
     }
 
-    /// Creates an empty hub with FIFO perfect links, on which a test can run an algorithm without `linked`. Its queues
-    /// have no bound, and it holds the messages to a node until that node's first start.
-    pub fn reliable() -> Self {
-        Hub { nodes: Arc::default(), held: Some(Arc::default()) }
-    }
-
     /// Creates a transport for one node.
     pub fn transport(&self) -> Memory<W> {
-        let queue = if self.held.is_some() { usize::MAX } else { QUEUE };
-        Memory { hub: self.clone(), counters: Arc::default(), queue }
+        Memory { hub: self.clone(), counters: Arc::default(), queue: None, is_reliable: false }
     }
 
     fn lock(&self) -> MutexGuard<'_, Nodes<W>> {
@@ -76,11 +70,14 @@ impl<W> Hub<W> {
 pub struct Memory<W> {
     hub: Hub<W>,
     counters: Arc<Counters>,
-    queue: usize,
+    queue: Option<usize>,
+    /// Whether the node's messages must not be dropped.
+    is_reliable: bool,
 }
 
 impl<W> Memory<W> {
-    /// Sets how many messages from each sender may be queued for this node. The default is [`QUEUE`].
+    /// Sets how many messages from each sender may be queued for this node. The default is [`QUEUE`]. A node
+    /// with such a limit refuses an algorithm that assumes reliable links.
     ///
     /// # Panics
     ///
@@ -88,7 +85,7 @@ impl<W> Memory<W> {
     #[must_use]
     pub fn with_queue(mut self, messages: usize) -> Self {
         assert!(messages > 0, "queue capacity must be at least 1");
-        self.queue = messages;
+        self.queue = Some(messages);
         self
     }
 }
@@ -128,7 +125,7 @@ impl<W: Send + 'static> Transport<W> for Memory<W> {
             met: Mutex::default(),
             waiting: Mutex::default(),
             arrived: Notify::new(),
-            queue: self.queue,
+            queue: self.queue.unwrap_or(QUEUE),
             end: CancellationToken::new(),
             counters: self.counters.clone(),
         });
@@ -145,24 +142,30 @@ impl<W: Send + 'static> Transport<W> for Memory<W> {
         for other in cluster.values() {
             lock(&other.met).insert(identity.node);
         }
-        if let Some(held) = &self.hub.held {
-            let early = lock(held).insert((identity.cluster.clone(), identity.node), None);
-            for (letter, line) in early.flatten().unwrap_or_default() {
-                mailbox.put(letter, line);
-            }
+        let early = lock(&self.hub.held).insert((identity.cluster.clone(), identity.node), None);
+        for (letter, line) in early.flatten().unwrap_or_default() {
+            mailbox.put(letter, line, true);
         }
         drop(nodes);
         let carried = mailbox.clone();
         env::spawn(async move { carried.end.run_until_cancelled(carried.deliver(inbox)).await });
-        Ok(MemoryOutbox { identity, hub: self.hub, addresses, counters: self.counters, mailbox })
+        Ok(MemoryOutbox {
+            identity,
+            hub: self.hub,
+            addresses,
+            counters: self.counters,
+            mailbox,
+            is_reliable: self.is_reliable,
+        })
     }
 
     fn counters(&self) -> Arc<Counters> {
         self.counters.clone()
     }
 
-    fn links(&self) -> Links {
-        if self.hub.held.is_some() && self.queue == usize::MAX { Links::FIFO } else { Links::FAIR_LOSS }
+    fn strengthen_links(&mut self) -> Links {
+        self.is_reliable = self.queue.is_none();
+        if self.is_reliable { Links::FIFO } else { Links::FAIR_LOSS }
     }
 
     fn knows_earlier_run(&self, cluster: &str, node: Id) -> bool {
@@ -214,10 +217,10 @@ impl<W> Mailbox<W> {
     }
 
     /// Queues a message. `line` holds the sender's counters.
-    fn put(&self, letter: Inbound<W>, line: Arc<Line>) {
+    fn put(&self, letter: Inbound<W>, line: Arc<Line>, is_reliable: bool) {
         let mut waiting = lock(&self.waiting);
         let queue = waiting.queues.entry(letter.from).or_default();
-        if queue.len() >= self.queue {
+        if !is_reliable && queue.len() >= self.queue {
             queue.pop_front();
             line.dropped_oldest.fetch_add(1, Relaxed);
         }
@@ -247,6 +250,7 @@ struct MemoryOutbox<W> {
     addresses: watch::Receiver<Addresses>,
     counters: Arc<Counters>,
     mailbox: Arc<Mailbox<W>>,
+    is_reliable: bool,
 }
 
 impl<W: Send + 'static> Outbox<W> for MemoryOutbox<W> {
@@ -261,8 +265,8 @@ impl<W: Send + 'static> Outbox<W> for MemoryOutbox<W> {
         let nodes = self.hub.lock();
         let recipient = nodes.get(cluster).and_then(|nodes| nodes.get(&to)).cloned();
         if recipient.is_none()
-            && let Some(held) = &self.hub.held
-            && let Some(early) = lock(held).entry((cluster.clone(), to)).or_insert(Some(Vec::new()))
+            && self.is_reliable
+            && let Some(early) = lock(&self.hub.held).entry((cluster.clone(), to)).or_insert(Some(Vec::new()))
         {
             line.sent.add(1, 0);
             return early.push((letter, line));
@@ -274,7 +278,7 @@ impl<W: Send + 'static> Outbox<W> for MemoryOutbox<W> {
         match recipient.filter(welcome) {
             Some(recipient) => {
                 line.sent.add(1, 0);
-                recipient.put(letter, line);
+                recipient.put(letter, line, self.is_reliable);
                 recipient.arrived.notify_one();
             }
             None => {

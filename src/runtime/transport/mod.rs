@@ -81,8 +81,9 @@ pub trait Transport<W>: Send + 'static {
         Arc::default()
     }
 
-    /// Returns the links that the transport provides. A node refuses an algorithm that [needs](crate::link_model) more.
-    fn links(&self) -> Links {
+    /// Makes the links as reliable as the transport can, and returns their properties. A node calls this before the
+    /// start if its algorithm [needs](crate::link_model) more than fair-loss links, and refuses weaker ones.
+    fn strengthen_links(&mut self) -> Links {
         Links::FAIR_LOSS
     }
 

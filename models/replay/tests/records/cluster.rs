@@ -26,7 +26,7 @@ impl<'f, A: Runnable> Cluster<'f, A> {
     /// Starts three nodes.
     pub fn start(algorithm: &'static str, make: fn(usize) -> A, directory: &'f Path) -> Self {
         let stores = (0..3).map(|_| Memory::new()).collect();
-        let mut cluster = Cluster { algorithm, make, directory, hub: Hub::reliable(), stores, nodes: Vec::new() };
+        let mut cluster = Cluster { algorithm, make, directory, hub: Hub::new(), stores, nodes: Vec::new() };
         cluster.nodes = (0..3).map(|id| Some(cluster.node(id))).collect();
         cluster
     }
