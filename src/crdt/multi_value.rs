@@ -22,8 +22,8 @@
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slide 95 and exercise 22.
 //!
-//! **Cost** of an edit: the IDs of the writes that it replaces. A key has at most one value per process,
-//! and one more for each edit from an [outdated read](Rebase).
+//! **Cost** of an edit: the IDs of the writes that it replaces. A key has at most one value per process, and one more
+//! for each edit from an [outdated read](Rebase).
 //!
 //! **Deviations.** The source gives each value a vector clock. Here a value carries the ID (dot) of its write, and the
 //! replica's version vector shows which writes were replaced. So a removed key leaves no tombstone.

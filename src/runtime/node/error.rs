@@ -106,7 +106,8 @@ impl fmt::Display for Error {
                 write!(
                     f,
                     "{algorithm} assumes {assumed}, which it does not have here; run it as linked(actor, \
-                     PerfectLinks::new(){order}), or declare your own links with link_model::provide"
+                     PerfectLinks::new(){order}) on new storage, or in its retransmitting form if it has one, which \
+                     keeps the stored data; your own links must call link_model::provide"
                 )
             }
             Error::LostState(text) => write!(f, "this node has lost data: {text}"),
