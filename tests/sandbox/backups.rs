@@ -3,7 +3,7 @@
 use crate::chain::Chain;
 use std::fs;
 use std::path::Path;
-use synod::crdt::or_set::{Edit, OrSet};
+use synod::crdt::or_set::OrSet;
 use synod::runtime::replica::{Replica, Replicated, Sandbox};
 use synod::runtime::{Config, crdt};
 
@@ -64,7 +64,7 @@ async fn of_overlapping_backups_of_a_crdt_one_succeeds_and_can_be_restored() {
     let config = |machine| Config::new(0, [sandbox.address(machine)]);
     let set = sandbox.run(0, crdt::Replica::open(OrSet::<u8>::default(), config(0), sandbox.directory(0))).await;
     let set = set.unwrap();
-    set.edit(Edit::Add(7)).await.unwrap();
+    set.add(7).await.unwrap();
     race(files.path(), async |file| set.backup(file).await).await;
     let restore = crdt::Replica::<OrSet<u8>>::restore(files.path().join("backup"), config(1), sandbox.directory(1));
     let restored = sandbox.run(1, restore).await.unwrap();

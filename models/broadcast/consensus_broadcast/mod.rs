@@ -37,7 +37,10 @@ systems! {
     /// three processes over `arbiter`; the two that are not the arbiter broadcast, and one of them may crash
     two_senders: verified(866, senders(guarantees(group(3)), [1, 2]).crash_stop(Faults::at_most(1).among([1])));
     /// as `two_senders`, but both senders may crash
-    both_senders_crash: verified(1_476, senders(guarantees(group(3)), [1, 2]).crash_stop(Faults::at_most(2).among([1, 2])));
+    both_senders_crash: verified(
+        1_476,
+        senders(guarantees(group(3)), [1, 2]).crash_stop(Faults::at_most(2).among([1, 2]))
+    );
     /// as `two_senders`, on FIFO links and without a crash
     two_senders_fifo: verified(9_153, senders(guarantees(group(3)), [1, 2]).network(Network::fifo()));
     /// one of two processes broadcasts three times: a round may decide several messages
