@@ -5,6 +5,7 @@ use std::fmt::Display;
 use std::path::Path;
 use std::time::Duration;
 use synod::consensus::{Decide, Propose, paxos::Paxos};
+use synod::link::perfect::PerfectLinks;
 use synod::mutex::central::Central;
 use synod::quorum::Majority;
 use synod::replication::dynamo::Dynamo;
@@ -13,6 +14,7 @@ use synod::runtime::replica::{Error, MemoryStateMachine, Replicated};
 use synod::runtime::store::Memory;
 use synod::runtime::transport::tcp::{Settings, Tcp};
 use synod::runtime::{Config, Node, Options, commit, crdt, dynamo, lock::Locks, map_reduce, spanner};
+use synod::stack::linked;
 use synod_test_support::ports::free_address;
 use synod_test_support::secrets::{as_remote, secret_file};
 
@@ -113,7 +115,8 @@ async fn a_bound_port_counts_instead_of_the_configured_address() {
 async fn a_refused_start_does_not_use_up_the_only_run_of_a_crash_stop_process() {
     let directory = tempfile::tempdir().unwrap();
     let store = Memory::new();
-    let start = async |config| Node::builder(Central::new()).config(config).store(store.clone()).start().await;
+    let actor = || linked(Central::new(), PerfectLinks::new());
+    let start = async |config| Node::builder(actor()).config(config).store(store.clone()).start().await;
     let config = || apart::<2>()[0].clone();
     assert_refused(start(config()).await);
     start(config().secret_file(directory.path().join("absent"))).await.map(drop).unwrap_err();

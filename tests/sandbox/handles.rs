@@ -217,7 +217,9 @@ async fn open_configured(
                 Handle::Spanner(spanner::Server::open::<Item, Item>(layout(change), options, directory).await?)
             }
             Kind::Gfs => {
-                let address = |control| gfs::Address::new(control, "127.0.0.1:0");
+                // The sandbox does not choose a free port, so each machine gets a data address of its own.
+                let data = format!("127.0.0.{}:0", machine + 1);
+                let address = |control| gfs::Address::new(control, &data);
                 let mut settings = synod::replication::gfs::Settings::default();
                 (settings.replicas, settings.min_replicas) = (1, 1);
                 let cluster = gfs::Cluster::new(config.cluster, settings).masters(config.addresses.iter().map(address));
