@@ -161,6 +161,7 @@ impl<A: Application> Timed<A> {
                 Command::Save(storage) => state.saved = Some(storage),
                 Command::SetTimer(timer, duration) => _ = state.timers.insert(timer, state.now + duration.start),
                 Command::CancelTimer(timer) => _ = state.timers.remove(&timer),
+                Command::ChooseRandom(key, _) if synod::declaration::is_declaration(&key) => {}
                 _ => unreachable!("the algorithm sends no requests and makes no choices"),
             }
         }

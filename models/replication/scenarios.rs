@@ -65,6 +65,7 @@ impl<A: Replicating> Scripted<A> {
                     out.indicate(me, Some(indication));
                 }
                 Command::Save(storage) => out.save(state.saved.insert(storage).clone()),
+                Command::ChooseRandom(key, _) if synod::declaration::is_declaration(&key) => {}
                 _ => unreachable!("the algorithms have no timers and make no choices"),
             }
         }
