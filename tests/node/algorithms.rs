@@ -27,7 +27,8 @@ use synod::stack::{Both, Many, Stack};
 use synod::stateright::actor::Id;
 
 async fn start<A: Runnable>(processes: usize, actor: impl Fn(usize) -> A) -> Vec<Handle<A::Request, A::Indication>> {
-    let (hub, mut nodes) = (Hub::new(), Vec::new());
+    let hub = Hub::new();
+    let mut nodes = Vec::new();
     for id in 0..processes {
         let node = Node::builder(actor(id)).id(id).processes(processes).transport(hub.transport()).store(Memory::new());
         nodes.push(node.start().await.unwrap());

@@ -58,7 +58,7 @@ fn parse(text: &str) -> Result<Vec<AuthorityKey>, String> {
     let mut keys = Vec::new();
     for (number, line) in (1..).zip(text.lines().map(str::trim)).filter(|(_, line)| !line.is_empty()) {
         let secret = line.to_ascii_lowercase().into_bytes();
-        // Whoever connects sees a certificate, and can test guesses against it offline. So no passphrase will do.
+        // Any client sees a certificate, and can test guesses against it offline. So a passphrase is too weak.
         if secret.len() < SECRET_DIGITS || !secret.iter().all(u8::is_ascii_hexdigit) {
             return Err(format!(
                 "line {number} must have at least {SECRET_DIGITS} hexadecimal digits and nothing else"
