@@ -1,4 +1,6 @@
 //! A replica whose arguments never change, even if it loses its directory: `orchestrated DIRECTORY ADDRESS FOUNDER...`
+//!
+//! On several machines, set `SECRET_FILE`, and run `orchestrated init DIRECTORY` once, for one founder.
 
 use synod::runtime::replica::{Error, MemoryStateMachine, Options, Replicated};
 
@@ -24,19 +26,23 @@ impl MemoryStateMachine for Total {
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), String> {
     match &Vec::from_iter(std::env::args())[..] {
+        [_, command, directory] if command == "init" => synod::runtime::init(directory).map_err(|it| it.to_string()),
         [_, directory, address, founders @ ..] => {
             serve(directory, address, founders).await.map_err(|it| it.to_string())
         }
-        _ => Err("usage: orchestrated DIRECTORY ADDRESS FOUNDER...".into()),
+        _ => Err("usage: orchestrated DIRECTORY ADDRESS FOUNDER... | init DIRECTORY".into()),
     }
 }
 
 /// Returns only with an error, after which the orchestrator must restart the process.
 async fn serve(directory: &str, address: &String, founders: &[String]) -> Result<(), Error> {
-    let options = match founders.iter().position(|founder| founder == address) {
+    let mut options = match founders.iter().position(|founder| founder == address) {
         Some(id) => Options::new(directory, id, founders),
         None => Options::new(directory, 0, [address]).join_through(founders),
     };
+    if let Some(file) = std::env::var_os("SECRET_FILE") {
+        options = options.secret_file(file);
+    }
     let total = Replicated::open(Total::default(), options.replace_if_wiped()).await?;
     println!("replica {} has started", total.id());
     while let Err(Error::Unavailable(obstacle)) = total.ready().await {

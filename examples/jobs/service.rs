@@ -8,7 +8,7 @@ use std::process::ExitCode;
 use synod::runtime::replica::{Options, Replicated};
 use tokio::net::TcpListener;
 
-const USAGE: &str = "usage: jobs DIRECTORY OUTBOX HTTP_ADDRESS ADDRESS FOUNDER...";
+const USAGE: &str = "usage: jobs DIRECTORY OUTBOX HTTP_ADDRESS ADDRESS FOUNDER... | init DIRECTORY";
 
 /// After a failure, the orchestrator must restart the process.
 #[tokio::main(flavor = "current_thread")]
@@ -23,12 +23,20 @@ pub(crate) async fn main() -> ExitCode {
 }
 
 async fn serve(arguments: &[String]) -> Result<(), Box<dyn Error>> {
+    if let [command, directory] = arguments
+        && command == "init"
+    {
+        return Ok(synod::runtime::init(directory)?);
+    }
     let [directory, outbox, http_address, address, founders @ ..] = arguments else { return Err(USAGE.into()) };
     std::fs::create_dir_all(outbox)?;
-    let options = match founders.iter().position(|founder| founder == address) {
+    let mut options = match founders.iter().position(|founder| founder == address) {
         Some(id) => Options::new(directory, id, founders),
         None => Options::new(directory, 0, [address]).join_through(founders),
     };
+    if let Some(file) = std::env::var_os("SECRET_FILE") {
+        options = options.secret_file(file);
+    }
     let queue = Replicated::open(Queue::default(), release::declare_version(options.replace_if_wiped())).await?;
     let listener = TcpListener::bind(http_address).await?;
     tokio::select! {

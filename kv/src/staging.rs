@@ -6,10 +6,10 @@
 
 use crate::exit::Refusal;
 use std::ffi::OsString;
-use std::fs::{self, DirBuilder, File, TryLockError};
+use std::fs::{self, File, TryLockError};
 use std::io;
 use std::path::{Path, PathBuf};
-use synod::runtime::store::disk::sync_directory;
+use synod::runtime::store::disk::{create_directory, sync_directory};
 use synod_platform::files::is_system_entry;
 
 const STAGING: &str = "synod.staging";
@@ -34,6 +34,8 @@ impl Staging {
         let existed = data.exists();
         let begun = || {
             create_directory(data)?;
+            // An interrupted command may have created the directory without syncing its name.
+            data.parent().map_or(Ok(()), sync_directory)?;
             let _lock = lock(data)?;
             discard(data)?;
             // The store is named before any other file, because it explains most.
@@ -115,18 +117,6 @@ fn own_files(data: &Path) -> io::Result<Vec<PathBuf>> {
 
 fn names(directory: &Path) -> io::Result<Vec<OsString>> {
     fs::read_dir(directory)?.map(|entry| Ok(entry?.file_name())).collect()
-}
-
-/// Creates the data directory and its missing ancestors, durably. Only the data directory is private.
-fn create_directory(data: &Path) -> io::Result<()> {
-    let missing = data.ancestors().take_while(|directory| !directory.exists()).count();
-    data.parent().map_or(Ok(()), fs::create_dir_all)?;
-    let mut builder = DirBuilder::new();
-    #[cfg(unix)]
-    std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
-    builder.recursive(true).create(data)?;
-    // The parent in any case: an interrupted command may have created the directory.
-    data.ancestors().skip(1).take(missing.max(1)).try_for_each(sync_directory)
 }
 
 fn lock(data: &Path) -> io::Result<Option<File>> {

@@ -95,6 +95,10 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
     /// Starts a replica on TCP with its data in `directory`, which is created at the first start. All replicas must
     /// have the same `initial` value and the same number of addresses, at every start.
     ///
+    /// One replica founds the cluster: the one on whose directory [`init`](super::init) was called, or replica 0 if all
+    /// addresses are loopback. Any other new replica serves once a member has admitted it. Until then its calls wait,
+    /// and fail with [`node::Error::NotAdmitted`] after 10 s.
+    ///
     /// Initial values are compared as the program decodes them. So the order of a hash map does not count, and neither
     /// does a field that a release adds with a default. Peers compare a value above 128 KiB by a digest, which ignores
     /// all order.
@@ -106,13 +110,13 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
     ///
     /// See also [`Builder::open`](node::Builder::open). Peers refuse a replica that has lost its directory, because it
     /// would give new edits the numbers of old ones. To replace it, start a replica under an ID that was never used.
-    /// List spare addresses for that from the first start. Until it reaches a peer, such a replica accepts edits that
-    /// are then lost, unless [`Config::found`] is `false`.
+    /// List spare addresses for that from the first start.
     pub async fn open(initial: T, config: Config, directory: impl Into<PathBuf>) -> Result<Self, node::Error> {
         Self::start(Given::Initial(initial), config, directory.into()).await
     }
 
-    /// Starts a replica of a new cluster, whose initial value is that of a [backup](Self::backup).
+    /// Starts a replica of a new cluster, whose initial value is that of a [backup](Self::backup). It is founded as
+    /// with [`open`](Self::open).
     ///
     /// Every replica of that cluster must have its first start with the same backup, also one that is added later.
     /// Peers reject all others, such as the replicas of the former cluster. The directory keeps a copy of the backup as
@@ -160,7 +164,7 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
         let contacts = Contacts::default();
         let process = Process::new(value, log, host_of_actor.clone(), contacts.clone());
         let remedy = if origin.identity.is_some() { RESTORED_REMEDY } else { REMEDY };
-        let builder = Node::builder(process).config(config).remedy(remedy);
+        let builder = Node::builder(process).config(config).without_founders(0).remedy(remedy);
         let builder = if origin.has_edit_ids { builder.cluster_label(origin.algorithm.into()) } else { builder };
 
         let copy = directory.join(origin::COPY);
@@ -274,6 +278,15 @@ impl<T: Mergeable> Replica<T> {
         Ok(self.read_with_version().await?.value)
     }
 
+    /// Waits until this replica belongs to a cluster. From then on it serves without its peers, also after a restart.
+    ///
+    /// # Errors
+    ///
+    /// See [`Handle::ready`].
+    pub async fn ready(&self) -> Result<(), node::Error> {
+        self.node.ready().await
+    }
+
     /// Returns what this replica knows about itself and its peers. It never waits.
     ///
     /// Replicas compare a digest of their values whenever edits pause for a second or two. The digest ignores all
@@ -310,6 +323,7 @@ impl<T: Mergeable> Replica<T> {
     }
 
     async fn call(&self, request: impl FnOnce(u64) -> Request<T>) -> Result<Response<T>, Error> {
+        self.node.admitted().await?;
         let number = self.numbers.fetch_add(1, Relaxed);
         match self.node.call_numbered(request(number), number, Response::number).await? {
             Response::Rejected(_, Rejection::OfType(refusal)) => Err(Error::Failed(refusal)),

@@ -63,9 +63,13 @@ fn errors_name_the_line_and_the_key() {
             "configuration, line 4, batch: invalid type: string \"many\", expected a whole number, 1 or more",
         ),
         (
+            "found = false",
+            "configuration, line 4, found: remove this setting: an empty directory founds a cluster only after init",
+        ),
+        (
             "bacth = 1",
             "configuration, line 4, bacth: unknown field `bacth`, expected one of `cluster`, `id`, `addresses`, \
-                       `data`, `found`, `encoding`, `seed`, `batch`, `listen`, `queues`, `timers`, `record`, \
+                       `data`, `encoding`, `seed`, `batch`, `listen`, `queues`, `timers`, `record`, \
                        `transport`, `application`",
         ),
         (
@@ -236,7 +240,7 @@ fn the_documented_example_parses_and_shows_the_defaults() {
     let mut expected = Config::new(0, config.addresses.clone());
     (expected.cluster, expected.data, expected.seed) = ("orders".to_string(), Some("/var/lib/orders".into()), Some(7));
     expected.listen = Some("0.0.0.0:7400".to_string());
-    (expected.found, expected.encoding) = (Some(false), Some(synod::runtime::Encoding::Cbor));
+    expected.encoding = Some(synod::runtime::Encoding::Cbor);
     expected.record.directory = Some("/var/log/orders".into());
     expected.transport.secret_file = Some("/etc/orders/secret".into());
     assert_eq!(config, expected);

@@ -13,7 +13,7 @@ use synod::runtime::clock::ClockSource;
 use synod::runtime::replica::{Error, MemoryStateMachine, Replicated};
 use synod::runtime::store::Memory;
 use synod::runtime::transport::tcp::{Settings, Tcp};
-use synod::runtime::{Config, Node, Options, commit, crdt, dynamo, lock::Locks, map_reduce, spanner};
+use synod::runtime::{Config, Node, Options, commit, crdt, dynamo, init, lock::Locks, map_reduce, spanner};
 use synod::stack::linked;
 use synod_test_support::ports::free_address;
 use synod_test_support::secrets::{as_remote, secret_file};
@@ -146,6 +146,7 @@ async fn spanner_keeps_the_secret_of_a_bound_port() {
     let port = Tcp::bind(server.listen.as_ref().unwrap()).await.unwrap();
     let port = port.with_settings(Settings { secret_file: Some(secret.clone()), ..Settings::default() });
     let options = spanner_options(server).listener(port);
+    init(directory.path().join("0")).unwrap();
     let _server = spanner::Server::open::<u8, u8>(spanner_config(), options, directory.path().join("0")).await.unwrap();
     let options = spanner_options(client.secret_file(secret));
     let client = spanner::Client::<u8, u8>::start(spanner_config(), options).await.unwrap();
@@ -153,10 +154,30 @@ async fn spanner_keeps_the_secret_of_a_bound_port() {
 }
 
 #[tokio::test]
+async fn nodes_on_several_machines_wait_for_init_and_use_it_up() {
+    let directory = tempfile::tempdir().unwrap();
+    let secret = secret_file(directory.path());
+    let path = |id: usize| directory.path().join(id.to_string());
+    let mut replicas = Vec::new();
+    for config in apart::<2>() {
+        let options = Options::from_config(path(config.id), config).secret_file(&secret);
+        replicas.push(open(options.timeout(Duration::from_secs(2))).await.unwrap());
+    }
+    let obstacle = replicas[0].ready().await.unwrap_err().to_string();
+    assert!(obstacle.contains("call synod::runtime::init"), "{obstacle}");
+
+    init(path(1)).unwrap();
+    until(|| replicas.iter().all(|replica| replica.leader().is_some())).await;
+    assert!(!path(1).join("synod.init").exists());
+    assert!(init(path(1)).is_err());
+}
+
+#[tokio::test]
 async fn only_a_replica_with_the_secret_joins() {
     let directory = tempfile::tempdir().unwrap();
     let secret = secret_file(directory.path());
     let options = |name: &str, [config]: [Config; 1]| Options::from_config(directory.path().join(name), config);
+    init(directory.path().join("founder")).unwrap();
     let founder = open(options("founder", apart()).secret_file(&secret)).await.unwrap();
     soon(founder.propose(100)).await.unwrap();
     let contact = founder.members()[0].address.clone();

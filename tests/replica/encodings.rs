@@ -102,7 +102,7 @@ async fn names_do_not_count_against_the_limit_of_a_command() {
 #[tokio::test]
 async fn a_state_that_is_too_deep_fails_its_snapshot_and_a_clean_restart_replays_nothing() {
     let cluster = Cluster::of_one(Engine::Raft);
-    let replica = open(cluster.options(0).found()).await;
+    let replica = open(cluster.options(0)).await;
     replica.propose(Command::Nest(300_000)).await.unwrap();
     assert!(replica.snapshot().await.unwrap_err().to_string().contains("nested too deeply"));
     replica.shutdown().await.unwrap();

@@ -53,7 +53,8 @@ async fn of_overlapping_backups_of_a_replica_one_succeeds_and_can_be_restored() 
         };
         let index = race(files.path(), propose_and_back_up).await;
         let restored = open(Sandbox::new(1).options(0).restore(files.path().join("backup"))).await;
-        assert_eq!(restored.propose_indexed((2, String::new())).await.unwrap().0, index + 1);
+        restored.ready().await.unwrap();
+        assert_eq!(restored.snapshot().await.unwrap(), index);
     }
 }
 
@@ -66,6 +67,7 @@ async fn of_overlapping_backups_of_a_crdt_one_succeeds_and_can_be_restored() {
     let set = set.unwrap();
     set.add(7).await.unwrap();
     race(files.path(), async |file| set.backup(file).await).await;
+    sandbox.init(1);
     let restore = crdt::Replica::<OrSet<u8>>::restore(files.path().join("backup"), config(1), sandbox.directory(1));
     let restored = sandbox.run(1, restore).await.unwrap();
     assert!(restored.read().await.unwrap().iter().eq(&[7]));

@@ -2,6 +2,7 @@
 //!
 //! The clients of Spanner and GFS need the real clock, so the table runs their servers without writes.
 
+mod admission;
 mod items;
 mod settings;
 mod values;
@@ -114,6 +115,33 @@ impl Handle {
         timeout(SETTLE, write).await.unwrap_or(false)
     }
 
+    /// The servers of Spanner and GFS have no `ready`, so of those only the leader counts.
+    async fn is_admitted(&self) -> bool {
+        match self {
+            Handle::Spanner(server) => {
+                sleep(SETTLE).await;
+                server.is_leader()
+            }
+            Handle::Gfs(server) => {
+                sleep(SETTLE).await;
+                server.lock().await.as_ref().unwrap().is_leader()
+            }
+            _ => self.obstacle().await.is_none(),
+        }
+    }
+
+    async fn obstacle(&self) -> Option<String> {
+        match self {
+            Handle::Replica(it) => it.ready().await.err().map(|error| error.to_string()),
+            Handle::Set(it) => it.ready().await.err().map(|error| error.to_string()),
+            Handle::Dynamo(it) => it.ready().await.err().map(|error| error.to_string()),
+            Handle::Pbft(it) => it.ready().await.err().map(|error| error.to_string()),
+            Handle::Commit(it) => it.ready().await.err().map(|error| error.to_string()),
+            Handle::MapReduce(it) => it.ready().await.err().map(|error| error.to_string()),
+            Handle::Spanner(_) | Handle::Gfs(_) => None,
+        }
+    }
+
     async fn elements(&self) -> Vec<Item> {
         let Handle::Set(set) = self else { panic!("it is no set") };
         set.read().await.unwrap().iter().cloned().collect()
@@ -223,8 +251,7 @@ async fn open_configured(
                 let mut settings = synod::replication::gfs::Settings::default();
                 (settings.replicas, settings.min_replicas) = (1, 1);
                 let cluster = gfs::Cluster::new(config.cluster, settings).masters(config.addresses.iter().map(address));
-                let cluster =
-                    config.found.into_iter().fold(cluster.chunk_servers([address(&spare)]), gfs::Cluster::found);
+                let cluster = cluster.chunk_servers([address(&spare)]);
                 Handle::Gfs(Some(cluster.open_server(config.id, None, directory, clock()).await?).into())
             }
             Kind::Commit => Handle::Commit(commit::open_two_phase(config, directory).await?),
@@ -242,8 +269,12 @@ async fn open_configured(
 
 async fn start(kind: Kind, machines: impl IntoIterator<Item = usize>) -> (Sandbox, Vec<Handle>) {
     let (sandbox, mut handles) = (Sandbox::new(3), Vec::new());
+    let machines = Vec::from_iter(machines);
+    if let Some(founder) = machines.iter().find(|machine| **machine >= 3) {
+        sandbox.init(*founder);
+    }
     for machine in machines {
-        handles.push(open(&sandbox, kind, machine, |config| config.found = Some(true)).await.unwrap());
+        handles.push(open(&sandbox, kind, machine, |_| {}).await.unwrap());
     }
     for (value, handle) in (0..).zip(&handles) {
         assert!(handle.serves(value).await, "{kind:?}");
@@ -270,18 +301,16 @@ fn assert_lost(kind: Kind, error: Option<String>) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_wiped_node_is_refused_by_its_peers_or_by_its_options() {
+async fn a_wiped_node_is_refused_by_its_peers_and_does_not_serve_before() {
     // A node of MapReduce has promised nothing, and may return empty.
     for kind in KINDS.into_iter().filter(|kind| !matches!(kind, Kind::MapReduce)) {
         let (sandbox, handles) = start(kind, 0..3).await;
-        let never_found = |config: &mut Config| config.found = Some(false);
         handles[0].shutdown().await;
-        open(&sandbox, kind, 0, never_found).await.unwrap().shutdown().await;
         sandbox.wipe(0);
         assert_lost(kind, open(&sandbox, kind, 0, |_| {}).await.err());
         sandbox.partition([0]);
-        assert_lost(kind, open(&sandbox, kind, 0, never_found).await.err());
         let wiped = open(&sandbox, kind, 0, |_| {}).await.unwrap();
+        assert!(!wiped.is_admitted().await, "{kind:?}");
         sandbox.heal();
         sleep(SETTLE).await;
         assert_lost(kind, wiped.failure().await);

@@ -19,6 +19,7 @@ mod pbft_types;
 mod releases;
 mod replays;
 mod restarts;
+mod restores;
 mod retries;
 mod reuse;
 mod stale_reads;

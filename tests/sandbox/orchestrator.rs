@@ -1,6 +1,7 @@
 //! Machines whose options never change, and which are restarted whenever they stop.
 
 use crate::chain::Chain;
+use std::path::PathBuf;
 use std::time::Duration;
 use synod::consensus::raft::StateMachine;
 use synod::runtime::replica::{Error, Options, Replica, Role, Sandbox};
@@ -11,25 +12,22 @@ pub type Pod = Replica<(u64, String), u64>;
 pub struct Orchestrator {
     pub sandbox: Sandbox,
     pub pods: Vec<Option<Pod>>,
-    /// The name of each machine's directory.
-    pub volumes: Vec<&'static str>,
+    /// The directory of each machine.
+    pub volumes: Vec<PathBuf>,
     /// The state after the commands that were acknowledged.
     expected: Chain,
 }
 
 impl Orchestrator {
     pub fn new(founders: usize) -> Self {
-        Orchestrator {
-            sandbox: Sandbox::new(founders),
-            pods: vec![None; founders],
-            volumes: vec!["first"; founders],
-            expected: Chain::default(),
-        }
+        let sandbox = Sandbox::new(founders);
+        let volumes = (0..founders).map(|machine| sandbox.directory(machine)).collect();
+        Orchestrator { sandbox, pods: vec![None; founders], volumes, expected: Chain::default() }
     }
 
     pub fn options(&self, machine: usize) -> Options {
         let addresses = (0..self.pods.len()).map(|founder| self.sandbox.address(founder));
-        Options::new(self.sandbox.directory(machine).join(self.volumes[machine]), machine, addresses).replace_if_wiped()
+        Options::new(&self.volumes[machine], machine, addresses).replace_if_wiped()
     }
 
     pub async fn open(&self, machine: usize, options: Options) -> Result<Pod, Error> {
@@ -95,7 +93,7 @@ async fn a_later_member_does_not_run_on_the_volume_of_another() {
     assert!(cluster.settle().await);
     cluster.crash(1).await;
     let sandbox = &cluster.sandbox;
-    let moved = Options::new(sandbox.directory(1).join("first"), 0, [sandbox.address(3)])
+    let moved = Options::new(sandbox.directory(1), 0, [sandbox.address(3)])
         .join_through([sandbox.address(0)])
         .replace_if_wiped();
     let error = cluster.open(3, moved.clone()).await.unwrap_err().to_string();
@@ -116,10 +114,20 @@ async fn founders_that_start_together_wait_for_no_timeout() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_founder_that_may_not_found_and_finds_no_cluster_names_the_option() {
-    let cluster = Orchestrator::new(3);
-    let error = cluster.open(0, cluster.options(0).never_found()).await.err().unwrap().to_string();
-    assert!(error.contains("is empty, and with never_found") && error.contains("restore a backup"), "{error}");
+async fn founders_that_have_all_lost_their_volumes_wait_for_init() {
+    let mut cluster = Orchestrator::new(3);
+    assert!(cluster.settle().await);
+    for machine in 0..3 {
+        cluster.wipe(machine).await;
+    }
+    assert!(!cluster.settle().await);
+    for machine in 0..3 {
+        let obstacle = cluster.pod(machine).ready().await.unwrap_err().to_string();
+        assert!(obstacle.contains("call synod::runtime::init"), "{obstacle}");
+    }
+    cluster.sandbox.init(2);
+    assert!(cluster.settle().await);
+    cluster.write_everywhere().await;
 }
 
 #[tokio::test(start_paused = true)]

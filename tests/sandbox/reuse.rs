@@ -96,7 +96,7 @@ async fn the_volume_of_a_former_holder_stops_and_harms_nobody() {
     // Machine 0 gets another volume, and the first is kept.
     let first = cluster.options(0);
     cluster.crash(0).await;
-    cluster.volumes[0] = "second";
+    cluster.volumes[0].set_file_name("second");
     assert!(cluster.settle().await);
     for id in 4..IDS {
         cluster.pod(1).add_learner(id, "nowhere:1").await.unwrap();

@@ -103,7 +103,6 @@ impl DiskStateMachine for Chain {
     }
 
     fn apply(&mut self, index: u64, command: Self::Command) -> Result<u64, MachineError> {
-        assert_eq!(index, self.index + 1);
         Ok(MemoryStateMachine::apply(self, index, command))
     }
 

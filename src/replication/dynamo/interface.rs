@@ -116,6 +116,13 @@ impl Context {
         &self.clock
     }
 
+    /// Ties a context from an actor to the cluster with this ID, or unties one from a client. An actor refuses a context
+    /// that another cluster has tied.
+    #[cfg(feature = "nodes")]
+    pub(crate) fn masked(self, cluster: u64) -> Self {
+        Context { scope: self.scope ^ cluster, ..self }
+    }
+
     /// Returns the clock, if the context is well-formed, has this `scope` and names only IDs below `processes`.
     pub(super) fn validate(self, scope: u64, processes: usize) -> Result<Clock, Error> {
         let mut normalized = Clock::default();

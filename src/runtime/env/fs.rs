@@ -211,8 +211,16 @@ pub fn sync_dir(path: &Path) -> io::Result<()> {
         None => match fs::File::open(path) {
             // A user may be allowed to write to a directory, and not to read it.
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
-            opened => opened?.sync_all(),
+            opened => unless_impossible(opened?.sync_all()),
         },
+    }
+}
+
+/// Ignores the error of file systems that cannot sync directories: they do not need it.
+fn unless_impossible(synced: io::Result<()>) -> io::Result<()> {
+    match synced {
+        Err(error) if matches!(error.kind(), io::ErrorKind::InvalidInput | io::ErrorKind::Unsupported) => Ok(()),
+        synced => synced,
     }
 }
 
@@ -223,3 +231,17 @@ pub fn lock_dir(path: &Path) -> Option<DirectoryLock> {
 
 /// An open directory, which is locked until it is dropped.
 pub type DirectoryLock = fs::File;
+
+#[cfg(all(test, unix))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unsupported_directory_sync_is_ignored_but_an_io_error_is_not() {
+        let synced = |code| unless_impossible(Err(io::Error::from_raw_os_error(code)));
+        const EIO: i32 = 5;
+        const EINVAL: i32 = 22;
+        assert!(synced(EINVAL).is_ok() && unless_impossible(Err(io::ErrorKind::Unsupported.into())).is_ok());
+        assert!(synced(EIO).is_err());
+    }
+}

@@ -1,11 +1,11 @@
-//! Real files and directories that only their owner can read, for the modules that the simulation does not cover.
+//! Files and directories that only their owner can read.
 
 use super::fs::{create_dir, create_private_directory, is_dir, private_file, sync_dir};
 use std::fs::File;
 use std::io;
 use std::path::Path;
 
-/// Creates or empties a file, and opens it for reading and writing.
+/// Creates or empties a real file, and opens it for reading and writing.
 pub fn create_file(path: &Path) -> io::Result<File> {
     private_file().read(true).write(true).create(true).truncate(true).open(path)
 }

@@ -1,10 +1,13 @@
 //! The host's decisions on founding, identity and lost state. They are pure functions of the member record, and
 //! `model.rs` checks them exhaustively.
 
+use super::admission::Admission;
 use super::record::{Record, Stage};
 use crate::quorum::{ProcessSet, majority};
 use crate::runtime::transport::tcp::StoreNumber;
 use serde::{Deserialize, Serialize};
+
+pub(super) const FOREIGN: &str = "it belongs to another cluster of the same name; check the addresses";
 
 /// What a node shows of its record when it connects.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -12,6 +15,8 @@ pub(super) struct Credentials {
     pub founders: usize,
     pub cluster: Option<u64>,
     pub store: StoreNumber,
+    #[serde(default)]
+    pub admission: Admission,
     /// Whether the sender dials an edited address, at which it has not met the receiver yet. It may be mistyped.
     pub is_address_new: bool,
     /// The storage IDs that the sender knows, apart from replaceable storage.
@@ -22,18 +27,13 @@ pub(super) struct Credentials {
     pub replaceable: Vec<(usize, StoreNumber)>,
 }
 
-/// Returns whether a node may create storage, given [`Config::found`](crate::runtime::Config::found).
-pub(in crate::runtime) fn may_create(found: Option<bool>, is_joining: bool) -> bool {
-    found != Some(false) || is_joining
-}
-
 impl Record {
-    pub(super) fn credentials(&self, own: usize, peer: usize) -> Credentials {
-        let (founders, cluster, store) = (self.founders, self.cluster, self.store);
+    pub(super) fn credentials(&self, own: usize, peer: usize, may_found: bool) -> Credentials {
         Credentials {
-            founders,
-            cluster,
-            store,
+            founders: self.founders,
+            cluster: self.cluster,
+            store: self.store,
+            admission: self.admission(own, may_found),
             is_address_new: self.unconfirmed.contains(&peer),
             stores: self.known_stores(own, false),
             replaceable: self.known_stores(own, true),
@@ -43,32 +43,36 @@ impl Record {
     /// Returns why node `own` takes the peer for a node of another cluster.
     pub(super) fn objection(&self, own: usize, peer: usize, theirs: &Credentials) -> Option<String> {
         let is_edited = theirs.is_address_new || self.unconfirmed.contains(&peer);
-        let is_foreign = if self.founders == 0 || theirs.founders == 0 {
-            // All replaceable storage may be new, so it counts only against an edited address.
-            let all = [false, true].map(|is_replaceable| self.known_stores(own, is_replaceable));
-            are_unrelated(&all[0], &theirs.stores)
-                || is_edited && are_unrelated(&all.concat(), &[&theirs.stores[..], &theirs.replaceable].concat())
-        } else if theirs.founders != self.founders {
-            let (there, here) = (theirs.founders, self.founders);
-            return Some(format!("its cluster was founded by {there} nodes, and this node's by {here}"));
-        } else {
-            let is_recorded = self.stores.get(&peer) == Some(&theirs.store);
-            // Founders derive different IDs if one of them replaces its storage during the founding.
-            let is_related =
-                is_recorded || self.known_stores(own, false).iter().any(|known| theirs.stores.contains(known));
-            match theirs.cluster.zip(self.cluster) {
-                Some((there, here)) => !is_related && there != here,
-                // A founder has no cluster ID until it has met all others.
-                None => is_edited && are_unrelated(&self.known_stores(own, false), &theirs.stores),
-            }
-        };
-        is_foreign.then(|| "it belongs to another cluster of the same name; check the addresses".to_string())
+        let is_foreign =
+            if let (0, 0, Some(here), Some(there)) = (self.founders, theirs.founders, self.cluster, theirs.cluster) {
+                // An old copy from before the founding may have founded again, and must learn that it is one.
+                here != there && self.stores.get(&peer) != Some(&theirs.store)
+            } else if self.founders == 0 || theirs.founders == 0 {
+                // All replaceable storage may be new, so it counts only against an edited address.
+                let all = [false, true].map(|is_replaceable| self.known_stores(own, is_replaceable));
+                are_unrelated(&all[0], &theirs.stores)
+                    || is_edited && are_unrelated(&all.concat(), &[&theirs.stores[..], &theirs.replaceable].concat())
+            } else if theirs.founders != self.founders {
+                let (there, here) = (theirs.founders, self.founders);
+                return Some(format!("its cluster was founded by {there} nodes, and this node's by {here}"));
+            } else {
+                let is_recorded = self.stores.get(&peer) == Some(&theirs.store);
+                // Founders derive different IDs if one of them replaces its storage during the founding.
+                let is_related =
+                    is_recorded || self.known_stores(own, false).iter().any(|known| theirs.stores.contains(known));
+                match theirs.cluster.zip(self.cluster) {
+                    Some((there, here)) => !is_related && there != here,
+                    // A founder has no cluster ID until it has met all others.
+                    None => is_edited && are_unrelated(&self.known_stores(own, false), &theirs.stores),
+                }
+            };
+        is_foreign.then(|| FOREIGN.to_string())
     }
 
     /// A peer expects other storage at this node's address. Returns whether that is evidence of a loss even if the peer
     /// seems foreign: a node that has lost its storage has also lost the identity of its cluster.
     pub fn may_have_replaced(&self, peer: usize, is_first_run: bool) -> bool {
-        let has_no_identity = self.founders == 0 && !self.stores.contains_key(&peer);
+        let has_no_identity = self.founders == 0 && self.cluster.is_none() && !self.stores.contains_key(&peer);
         self.stage != Stage::Admitted || is_first_run && self.stores.is_empty() || has_no_identity
     }
 
@@ -156,7 +160,7 @@ impl Record {
     }
 }
 
-/// Without founders, a cluster is identified by the storage that its nodes have met. Two nodes that have both met peers
+/// A cluster without an ID is identified by the storage that its nodes have met. Two nodes that have both met peers
 /// belong to different clusters if they agree on no storage, and disagree on some.
 fn are_unrelated(ours: &[(usize, StoreNumber)], theirs: &[(usize, StoreNumber)]) -> bool {
     let shares_id = ours.iter().any(|(id, _)| theirs.iter().any(|(other, _)| id == other));

@@ -21,6 +21,9 @@ const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// because that release waits for them. A name must never change, or be used again.
 const BASELINE: [&str; 7] = ["progress", "context", "confirmation", "reuse", "reply limit", "listing", "compact parts"];
 
+/// The ID of a client's session names its cluster.
+const NAMED_SESSIONS: &str = "named sessions";
+
 /// What a node says about its release.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(default)]
@@ -38,8 +41,10 @@ pub struct Announcement {
 impl Announcement {
     /// Returns the announcement of a node of this release that is not a member yet.
     pub fn of_this_release() -> Self {
-        let baseline = BTreeSet::from(BASELINE.map(String::from));
-        Announcement { version: Some(VERSION.into()), features: baseline.clone(), started: baseline, membership: 0 }
+        let started = BTreeSet::from(BASELINE.map(String::from));
+        let mut features = started.clone();
+        features.insert(NAMED_SESSIONS.into());
+        Announcement { version: Some(VERSION.into()), features, started, membership: 0 }
     }
 
     /// Returns whether this release can run beside the one that has made the announcement.
@@ -88,6 +93,11 @@ impl Members {
     /// Returns the names of the features that have started, and that the announcement lacks.
     pub fn started_features_missing_from(&self, theirs: &Announcement) -> Vec<String> {
         self.record().features.started.difference(&theirs.features).cloned().collect()
+    }
+
+    /// Returns whether all members accept a session whose ID names the cluster.
+    pub(in crate::runtime) fn has_named_sessions(&self) -> bool {
+        self.live().started.contains(NAMED_SESSIONS)
     }
 
     /// Returns the version of Synod that each member has announced last, including this node. It is `None` for a member
@@ -200,7 +210,7 @@ mod tests {
 
         features.announced.insert(1, Announcement::of_this_release());
         features.advance(Announcement::of_this_release(), &[1, 2], 0);
-        assert_eq!(features.started, Announcement::of_this_release().features);
+        assert_eq!(features.started, Announcement::of_this_release().started);
     }
 
     #[test]

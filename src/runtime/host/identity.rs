@@ -1,13 +1,13 @@
 //! What hosts say about themselves when they connect, and which nodes they reject as foreign.
 
 use super::Members;
-use super::decisions::Credentials;
+use super::decisions::{Credentials, FOREIGN};
 use super::features::Announcement;
 use super::founding::Standing;
 use super::record::Stage;
 use crate::runtime::codec::Encoding;
 use crate::runtime::transport::counters::Refusal;
-use crate::runtime::transport::tcp::{Introductions, JoinHandler, StoreNumber};
+use crate::runtime::transport::tcp::{Introductions, JoinHandler, Reception, StoreNumber};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -161,6 +161,8 @@ impl Members {
             Some(format!("it runs {:?}, and this node {algorithm:?}", theirs.algorithm))
         } else if !self.is_static && theirs.generation < record.generation_of(peer) {
             Some("it was removed, and another replica has its ID now".to_string())
+        } else if self.has_no_founders && record.differs_in_having_an_id(peer, &theirs.credentials) {
+            Some(FOREIGN.to_string())
         } else {
             let are_founders = record.is_founder(self.id()) && peer < record.founders && theirs.generation == 0;
             let of_program = || self.extension?.objection(&fields, &theirs.application, are_founders);
@@ -175,10 +177,11 @@ impl Introductions for Members {
         let application = self.announced_fields();
         let synod = self.announcement();
         let founding = self.standing();
+        let may_found = self.may_found();
         let record = self.record();
         let introduction = Introduction {
             algorithm: self.owner.algorithm.clone(),
-            credentials: record.credentials(self.id(), peer.into()),
+            credentials: record.credentials(self.id(), peer.into(), may_found),
             generation: record.generation,
             receiver_generation: record.generations.get(&peer.into()).copied().filter(|_| !self.is_static),
             encoding: record.encoding,
@@ -189,13 +192,23 @@ impl Introductions for Members {
         serde_json::to_vec(&introduction).expect("it is plain data")
     }
 
-    fn accepts(&self, peer: Id, introduction: &[u8]) -> bool {
-        let (peer, Ok(theirs)) = (usize::from(peer), serde_json::from_slice(introduction)) else { return false };
+    fn receive(&self, peer: Id, introduction: &[u8]) -> Reception {
+        let peer = usize::from(peer);
+        let Ok(theirs) = serde_json::from_slice::<Introduction>(introduction) else { return Reception::Rejected };
         // Any node may dial, with any ID, so only the introductions of peers are kept.
         let is_peer = self.is_peer(peer);
-        let objection = self.objection(peer, &theirs).or_else(|| self.compare_settings(&theirs.application));
+        let mut objection = self.objection(peer, &theirs).or_else(|| self.compare_settings(&theirs.application));
         self.hear_of_successor(&theirs);
         self.note_standing(peer, theirs.founding.as_ref());
+        if objection.is_none() && !self.admission().may_meet(theirs.credentials.admission) {
+            self.live().rejected.remove(&peer);
+            return Reception::Premature;
+        }
+        if objection.is_none() && is_peer && self.has_no_founders {
+            self.record().accept_invitation(self.id(), &theirs.credentials);
+            // Another connection may have been faster.
+            objection = self.objection(peer, &theirs);
+        }
         if objection.is_none() {
             if let Some(standing) = &theirs.founding {
                 self.hear_standing(peer, standing);
@@ -218,7 +231,7 @@ impl Introductions for Members {
                 live.introductions.insert(peer, theirs);
             }
         }
-        objection.is_none()
+        if objection.is_none() { Reception::Accepted } else { Reception::Rejected }
     }
 
     fn accepts_without_introduction(&self, peer: Id) -> bool {

@@ -7,7 +7,7 @@
 use super::founding::Hearing;
 use super::identity::Introduction;
 use super::record::{Record, Stage};
-use super::{Changes, Setting, lock};
+use super::{Admission, Changes, PERMIT, Setting, lock};
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
 use crate::runtime::env::{fs, invariant};
@@ -34,7 +34,11 @@ pub struct Members {
     pub(in crate::runtime) saved: Mutex<Option<Saved>>,
     /// Whether the configuration alone lists the members, as it does for every node but a replica.
     pub(in crate::runtime) is_static: bool,
+    /// Whether one node founds the cluster alone, and all others join it.
+    pub(in crate::runtime) has_no_founders: bool,
     pub(in crate::runtime) directory: PathBuf,
+    /// The file that permits a founding, if it exists.
+    pub(in crate::runtime) permit: PathBuf,
     /// The record's file, for invariants, which must not wait for `saved`.
     pub(super) file: PathBuf,
     pub(in crate::runtime) owner: Owner,
@@ -62,7 +66,7 @@ pub(in crate::runtime) struct Live {
     /// The voters in the node's log, with the version of the membership at that point.
     voters: Option<(u64, ProcessSet)>,
     /// The same from the newest view that includes this node.
-    heard_voters: Option<(u64, ProcessSet)>,
+    pub(super) heard_voters: Option<(u64, ProcessSet)>,
     /// The configuration in the node's log, if it has one.
     pub configuration: Option<Configuration>,
     /// The last introduction that was accepted from each node.
@@ -90,6 +94,12 @@ pub(in crate::runtime) struct Live {
     /// The features whose start is durable.
     pub started: BTreeSet<String>,
     pub(super) founding: Hearing,
+    /// Whether the permit existed at the last save.
+    pub(super) has_permit: bool,
+    /// Whether the node needs no permit, because all its addresses are loopback.
+    pub founds_on_loopback: bool,
+    /// How far the node had come at the last save.
+    pub(super) announced_admission: Option<Admission>,
     /// Whether the node has listened for former peers long enough.
     pub has_listened: bool,
     /// Whether no earlier incarnation has been admitted.
@@ -137,10 +147,13 @@ impl Members {
     }
 
     pub(in crate::runtime) fn with(file: &Path, owner: Owner, record: Record, saved: Option<Record>) -> Self {
+        let directory = file.parent().unwrap_or(Path::new("."));
         Members {
             saved: Mutex::new(Some(Saved { file: file.into(), record: saved })),
             is_static: false,
-            directory: file.parent().unwrap_or(Path::new(".")).into(),
+            has_no_founders: false,
+            directory: directory.into(),
+            permit: directory.join(PERMIT),
             file: file.into(),
             owner,
             extension: None,
@@ -198,14 +211,8 @@ impl Members {
     /// Fails if the file cannot be written. The next call tries again.
     pub fn save(&self) -> io::Result<()> {
         let mut saved = lock(&self.saved);
-        let (may_be_admitted, voters) = {
-            let live = self.live();
-            (live.has_listened && live.refused_by.is_none(), live.heard_voters.map(|(_, voters)| voters))
-        };
-        if may_be_admitted {
-            self.advance_founding();
-            self.record().try_admit(self.id(), voters);
-        }
+        let has_permit = self.find_permit();
+        self.advance_admission();
         // This follows the admission, so that it counts the announcement of every peer that has allowed that.
         self.advance_features();
         let record = {
@@ -219,6 +226,11 @@ impl Members {
         write(&mut saved, record)?;
         self.live().started = started;
         self.live().founding.on_save(founding);
+        // A node that has stopped no longer owns the directory.
+        if is_admitted && has_permit && saved.is_some() {
+            self.use_up_permit()?;
+        }
+        self.announce_admission();
         if is_admitted && !std::mem::replace(&mut self.live().is_admitted, true) {
             self.notify();
         }
@@ -484,9 +496,13 @@ impl PeerRegistry for Members {
     /// The transport calls this only after both sides have recorded each other's storage.
     fn see(&self, peer: Id, now: Moment) {
         let is_first = self.live().connected.insert(peer.into());
-        let before = self.record().seen.insert(peer.into(), now);
-        if is_first || before.is_none_or(|before| before.incarnation != now.incarnation) {
+        let is_news = is_first || self.last_seen(peer).is_none_or(|before| before.incarnation != now.incarnation);
+        // The position may admit this node, which must know its cluster by then.
+        if is_news {
             self.adopt_cluster_of(peer.into());
+        }
+        self.record().seen.insert(peer.into(), now);
+        if is_news {
             self.notify();
         }
     }

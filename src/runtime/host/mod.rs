@@ -81,6 +81,7 @@
 //! The key-value server runs on the same host, with other rules. It is created by `init`, starts with a majority, and
 //! reports a loss in `/healthz` instead of stopping.
 
+mod admission;
 mod changes;
 mod comparison;
 mod decisions;
@@ -93,6 +94,7 @@ mod invariants;
 mod members;
 #[cfg(all(test, feature = "check"))]
 mod model;
+mod permit;
 mod reconciler;
 mod record;
 mod remedy;
@@ -112,10 +114,11 @@ pub use {
     record::FILE,
 };
 
-pub(super) use decisions::may_create;
+pub(super) use admission::Admission;
 pub(super) use founding::Founding;
 pub(super) use initial_value::InitialValue;
 pub(super) use members::{Extension, View};
+pub(super) use permit::{PERMIT, grant_permit};
 pub(super) use record::{Record, Stage};
 pub(super) use remedy::Remedy;
 pub(super) use settings::{NotAdopted, Setting};

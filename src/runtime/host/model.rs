@@ -3,9 +3,9 @@
 //! The handshake is the transport's, restated here as one step that can break off after each of its effects. An
 //! admitted node is assumed to vote. Restarts, old copies and clusters without founders are left to the scenarios.
 
-use super::Changes;
-use super::decisions::{Credentials, may_create};
+use super::decisions::Credentials;
 use super::record::{Record, Stage};
+use super::{Admission, Changes};
 use crate::check::check_model;
 use crate::quorum::{ProcessSet, majority};
 use crate::runtime::store::Moment;
@@ -31,14 +31,14 @@ const FOUNDED: &str = "founding completes";
 struct Hosts {
     founders: usize,
     wipes: u32,
-    /// The option of every start after the first.
-    found: Option<bool>,
+    /// Whether every empty directory may found a cluster. Otherwise only the first one of node 0 may.
+    is_on_loopback: bool,
     /// Whether the foreign node's address for node 0 was edited. Otherwise node 0 has taken over a stale address.
     is_mistyped: bool,
     /// The only property to check, if not all are.
     only: Option<&'static str>,
-    may_create: fn(Option<bool>, bool) -> bool,
-    credentials: fn(&Record, usize, usize) -> Credentials,
+    may_meet: fn(Admission, Admission) -> bool,
+    credentials: fn(&Record, usize, usize, bool) -> Credentials,
     meet: fn(&mut Record, usize, StoreNumber) -> bool,
     try_admit: fn(&mut Record, usize, Option<ProcessSet>),
 }
@@ -46,16 +46,18 @@ struct Hosts {
 const THREE_FOUNDERS: Hosts = Hosts {
     founders: 3,
     wipes: 1,
-    found: None,
+    is_on_loopback: false,
     is_mistyped: true,
     only: None,
-    may_create,
+    may_meet: Admission::may_meet,
     credentials: Record::credentials,
     meet: Record::meet,
     try_admit: Record::try_admit,
 };
 
-const GROWN_FROM_ONE: Hosts = Hosts { founders: 1, found: Some(false), ..THREE_FOUNDERS };
+const GROWN_FROM_ONE: Hosts = Hosts { founders: 1, ..THREE_FOUNDERS };
+
+const TWO_LOST: Hosts = Hosts { founders: 2, wipes: 2, ..THREE_FOUNDERS };
 
 #[derive(Clone, Debug, PartialEq, Hash)]
 struct State {
@@ -69,6 +71,7 @@ struct State {
 #[derive(Clone, Debug, PartialEq, Hash)]
 struct Node {
     record: Record,
+    may_found: bool,
     is_stopped: bool,
     is_wiped: bool,
     forgot_vote: bool,
@@ -103,13 +106,15 @@ impl Hosts {
     fn node(&self, number: usize) -> Node {
         let mut record = Record::new(Stage::Waiting, self.founders, &[], Changes::default());
         record.store = store(number);
-        Node { record, is_stopped: false, is_wiped: false, forgot_vote: false }
+        let may_found = self.is_on_loopback || number == 0;
+        Node { record, may_found, is_stopped: false, is_wiped: false, forgot_vote: false }
     }
 
     fn dial(&self, [caller, callee]: [&mut Node; 2], (from, to): (usize, usize), effects: usize) {
-        let (ours, theirs) =
-            ((self.credentials)(&caller.record, from, to), (self.credentials)(&callee.record, to, from));
-        let is_accepted = callee.record.objection(to, from, &ours).is_none();
+        let ours = (self.credentials)(&caller.record, from, to, caller.may_found);
+        let theirs = (self.credentials)(&callee.record, to, from, callee.may_found);
+        let is_accepted =
+            callee.record.objection(to, from, &ours).is_none() && (self.may_meet)(ours.admission, theirs.admission);
         if caller.record.stores.get(&to).is_some_and(|expected| *expected != theirs.store) {
             let is_credible = is_accepted && callee.record.stores.get(&from).is_none_or(|known| *known == ours.store);
             callee.is_stopped = !ours.is_address_new && (is_credible || callee.record.may_have_replaced(from, true));
@@ -128,12 +133,16 @@ impl Hosts {
         let (mut newcomer, met) = (self.node(80).record, &state.nodes[first].record);
         newcomer.meet(first, met.store);
         newcomer.cluster = met.cluster;
-        newcomer.objection(NODES, second, &(self.credentials)(&state.nodes[second].record, second, NODES)).is_none()
+        newcomer
+            .objection(NODES, second, &(self.credentials)(&state.nodes[second].record, second, NODES, false))
+            .is_none()
     }
 
     fn save(&self, state: &mut State, id: usize, voters: ProcessSet) {
-        let record = &mut state.nodes[id].record;
-        (self.try_admit)(record, id, Some(voters));
+        let Node { record, may_found, .. } = &mut state.nodes[id];
+        if record.admission(id, *may_found) != Admission::Uninitialized {
+            (self.try_admit)(record, id, Some(voters));
+        }
         record.identify_cluster(id);
         let cluster = record.cluster;
         if state.nodes[id].votes() {
@@ -182,9 +191,7 @@ impl Model for Hosts {
             Action::Wipe(id) => {
                 state.wipes += 1;
                 let forgot_vote = before.nodes[id].forgot_vote || before.nodes[id].votes();
-                let is_stopped = !(self.may_create)(self.found, id >= self.founders);
-                state.nodes[id] =
-                    Node { is_stopped, is_wiped: true, forgot_vote, ..self.node(10 * state.wipes as usize) };
+                state.nodes[id] = Node { is_wiped: true, forgot_vote, ..self.node(10 * state.wipes as usize) };
             }
         }
         (state != *before).then_some(state)
@@ -223,7 +230,7 @@ fn assert_violated(hosts: Hosts, property: &'static str) {
 
 #[test]
 fn the_decisions_are_safe_with_a_wipe_and_complete_the_founding_without_one() {
-    for hosts in [THREE_FOUNDERS, Hosts { founders: 2, ..THREE_FOUNDERS }, GROWN_FROM_ONE] {
+    for hosts in [THREE_FOUNDERS, Hosts { is_on_loopback: true, ..THREE_FOUNDERS }, TWO_LOST, GROWN_FROM_ONE] {
         for wipes in [0, 1] {
             check_model(&Hosts { wipes, ..hosts }).verified();
         }
@@ -231,9 +238,16 @@ fn the_decisions_are_safe_with_a_wipe_and_complete_the_founding_without_one() {
 }
 
 #[test]
+fn founders_that_all_lose_their_disks_found_no_second_cluster() {
+    for only in [ONE_CLUSTER, NO_AMNESIA] {
+        check_model(&Hosts { only: Some(only), ..TWO_LOST }).verified();
+    }
+}
+
+#[test]
 fn the_documented_limits_have_counterexamples() {
-    assert_violated(Hosts { found: None, ..GROWN_FROM_ONE }, ONE_CLUSTER);
-    assert_violated(Hosts { founders: 2, wipes: 2, ..THREE_FOUNDERS }, NO_AMNESIA);
+    assert_violated(Hosts { is_on_loopback: true, ..GROWN_FROM_ONE }, ONE_CLUSTER);
+    assert_violated(Hosts { is_on_loopback: true, ..TWO_LOST }, NO_AMNESIA);
     assert_violated(Hosts { is_mistyped: false, ..THREE_FOUNDERS }, NO_FALSE_ALARM);
     assert_violated(THREE_FOUNDERS, FOUNDED);
 }
@@ -249,12 +263,18 @@ fn mutants_are_caught() {
     assert_violated(Hosts { try_admit: admit_after_one_peer, ..GROWN_FROM_ONE }, NO_AMNESIA);
     let ignore_voters = |record: &mut Record, own, _| record.try_admit(own, None);
     assert_violated(Hosts { try_admit: ignore_voters, wipes: 0, ..GROWN_FROM_ONE }, FOUNDED);
-    assert_violated(Hosts { may_create: |_, _| true, ..GROWN_FROM_ONE }, ONE_CLUSTER);
+    assert_violated(Hosts { may_meet: |_, _| true, ..TWO_LOST }, ONE_CLUSTER);
     let forget_storage = |_: &mut Record, _, _| true;
     assert_violated(Hosts { meet: forget_storage, ..THREE_FOUNDERS }, NO_AMNESIA);
-    let hide_edit = |record: &Record, own, peer| Credentials { is_address_new: false, ..record.credentials(own, peer) };
+    let hide_edit = |record: &Record, own, peer, may_found| Credentials {
+        is_address_new: false,
+        ..record.credentials(own, peer, may_found)
+    };
     assert_violated(Hosts { credentials: hide_edit, ..THREE_FOUNDERS }, NO_FALSE_ALARM);
-    let hide_stores = |record: &Record, own, peer| Credentials { stores: Vec::new(), ..record.credentials(own, peer) };
+    let hide_stores = |record: &Record, own, peer, may_found| Credentials {
+        stores: Vec::new(),
+        ..record.credentials(own, peer, may_found)
+    };
     assert_violated(Hosts { credentials: hide_stores, ..THREE_FOUNDERS }, JOINABLE);
 }
 

@@ -83,6 +83,7 @@ struct Parts<A: Module> {
     save_timeout: Option<Duration>,
     host: Option<(Arc<Members>, Policy)>,
     cluster_label: Option<String>,
+    initiator: Option<usize>,
     remedy: Remedy,
 }
 
@@ -113,6 +114,7 @@ impl<A: Module> Builder<A> {
             save_timeout: None,
             host: None,
             cluster_label: None,
+            initiator: None,
             remedy: Remedy::NONE,
         };
         Builder { parts, transport: OverTcp, store: Volatile }

@@ -6,9 +6,8 @@
 //! addresses = ["10.0.0.1:7400", "10.0.0.2:7400", "orders-3.example:7400"]
 //!
 //! # Everything below is optional. The values shown are the defaults, except for
-//! # `data`, `found`, `encoding`, `seed`, `listen`, `record.directory` and `transport.secret_file`.
+//! # `data`, `encoding`, `seed`, `listen`, `record.directory` and `transport.secret_file`.
 //! data = "/var/lib/orders"        # directory of the node storage; default: none
-//! found = false                   # whether an empty directory is a first start; default: ask the peers
 //! encoding = "cbor"               # or "postcard", for the application's values; default: that of the cluster
 //! seed = 7                        # for random choices and timer durations; default: new at each start
 //! batch = 256                     # maximum steps that are made durable together
@@ -81,13 +80,6 @@ pub struct Config {
     /// The directory of the node storage, for programs that open one.
     #[serde(default)]
     pub data: Option<PathBuf>,
-    /// Whether an empty directory means a first start, for a node that creates its own directory.
-    ///
-    /// Set it to `true` for the first start, and to `false` afterwards: the node then reports an empty directory as
-    /// [lost](super::Error::LostState), whatever its peers can tell. By default it relies on its peers, which [cannot
-    /// detect every loss](crate::runtime::host).
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub found: Option<bool>,
     /// The encoding of the application's values in a [replica](crate::runtime::replica), a CRDT, Dynamo or Spanner.
     /// All other nodes use postcard.
     ///
@@ -167,7 +159,6 @@ impl Config {
             id,
             addresses: addresses.into_iter().map(Into::into).collect(),
             data: None,
-            found: None,
             encoding: None,
             seed: None,
             batch: batch(),
@@ -225,6 +216,11 @@ impl Config {
             reason: in_words(&error.message().lines().collect::<Vec<_>>().join(", ")),
         };
         let document = toml::Deserializer::parse(text).map_err(|error| invalid(None, &error))?;
+        if let Some(line) = line_of(text, "found") {
+            let reason = "remove this setting: an empty directory founds a cluster only after init".to_string();
+            let file = file.map(Path::to_path_buf);
+            return Err(ConfigError::Invalid { file, line: Some(line), key: Some("found".into()), reason });
+        }
         let config: Config = serde_path_to_error::deserialize(document).map_err(|error| {
             let path = error.path().to_string();
             invalid((path != ".").then_some(path), error.inner())

@@ -80,6 +80,11 @@ pub enum Error {
     Unrecoverable(String),
     /// A backup could not be written or restored. The text gives the reason.
     Backup(String),
+    /// The node is new, and belongs to no cluster yet. The text says what it waits for. The request had no effect, and
+    /// the node keeps running.
+    NotAdmitted(String),
+    /// [`init`](crate::runtime::init) has failed. The text gives the reason.
+    Init(String),
 }
 
 impl fmt::Display for Error {
@@ -127,7 +132,9 @@ impl fmt::Display for Error {
             Error::AnswersPanicked(said) => {
                 write!(f, "the call's response predicate panicked: {said}")
             }
-            Error::Encoding(reason) | Error::Backup(reason) => f.write_str(reason),
+            Error::Encoding(reason) | Error::Backup(reason) | Error::NotAdmitted(reason) | Error::Init(reason) => {
+                f.write_str(reason)
+            }
             Error::Unrecoverable(reason) => write!(f, "cannot recover: {reason}"),
             Error::RuntimeEnded => write!(f, "the node's tokio runtime has shut down"),
             Error::ShutDown => write!(f, "the node has been shut down"),

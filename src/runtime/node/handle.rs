@@ -2,6 +2,7 @@
 
 use super::calls::Matcher;
 use super::error::Error;
+use super::hosting::ADMISSION_TIMEOUT;
 use super::indications::{Indications, Queue};
 use super::peers::Peers;
 use super::recovery::Recovery;
@@ -16,7 +17,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot, watch};
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 /// The delay before a call that came too early is retried.
 const PAUSE: Tunable<Duration> = Tunable::new(
@@ -321,6 +322,41 @@ impl<R, I> Handle<R, I> {
         }
     }
 
+    /// Waits until a node that [has a directory](super::Builder::open) belongs to a cluster, so that it takes steps.
+    /// After its first start, and for any other node, it returns at once.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Error::NotAdmitted`] with the obstacle after 10 s. Any other error is the reason why the node has
+    /// stopped.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is cancel safe.
+    pub async fn ready(&self) -> Result<(), Error> {
+        let Some(host) = self.shared.host.as_deref().filter(|host| !host.is_admitted()) else {
+            return ended(&self.shared.outcome).map_or(Ok(()), Err);
+        };
+        tokio::select! {
+            biased;
+            error = self.why() => Err(error),
+            admitted = timeout(ADMISSION_TIMEOUT, host.admitted()) => {
+                admitted.map_err(|_| Error::NotAdmitted(host.obstacle_to_admission()))
+            }
+        }
+    }
+
+    /// Like [`ready`](Self::ready), but a founder that is invited waits for the others without a limit.
+    pub(in crate::runtime) async fn admitted(&self) -> Result<(), Error> {
+        while let Some(host) = self.shared.host.as_deref().filter(|host| !host.is_admitted()) {
+            match Box::pin(self.ready()).await {
+                Err(Error::NotAdmitted(_)) if !host.admission().awaits_invitation() => {}
+                ready => return ready,
+            }
+        }
+        Ok(())
+    }
+
     /// Waits until a restarted process has recovered its state from its peers, as in
     /// [Viewstamped Replication](crate::broadcast::viewstamped). A rolling restart must wait for this before it stops
     /// the next node. It returns at once for algorithms that recover from their own storage.
@@ -378,7 +414,7 @@ impl<R, I> Handle<R, I> {
 
     /// Waits for a short time until the messages to connected peers are sent.
     pub(in crate::runtime) async fn flush(&self) {
-        let _ = tokio::time::timeout(LINGER.get(), all_sent(&self.shared.counters)).await;
+        let _ = timeout(LINGER.get(), all_sent(&self.shared.counters)).await;
     }
 
     pub(in crate::runtime) fn host(&self) -> Option<Arc<Members>> {

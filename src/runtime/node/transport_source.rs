@@ -56,7 +56,7 @@ impl Config {
         tcp.permit(&self.transport, self.peer_addresses()).await.map_err(failed)
     }
 
-    fn peer_addresses(&self) -> Vec<String> {
+    pub(super) fn peer_addresses(&self) -> Vec<String> {
         let peers = self.addresses.iter().enumerate().filter(|(id, _)| *id != self.id);
         peers.map(|(_, address)| address.clone()).collect()
     }

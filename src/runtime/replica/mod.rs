@@ -95,8 +95,7 @@
 //!
 //! A replica that has lost its directory, or runs on an old copy, has forgotten its votes and must not participate
 //! again. Its [host](super::host) detects that, and it fails with [`Error::LostState`]. So does a replica whose
-//! machine is ahead of the log, or behind what it has flushed. In production, use
-//! [`Options::never_found`] after the first start.
+//! machine is ahead of the log, or behind what it has flushed.
 //!
 //! | what is lost | remedy |
 //! | --- | --- |

@@ -18,7 +18,7 @@ pub(super) const MACHINES: usize = 64;
 /// The longest delay of a healthy disk or link.
 pub(super) const DELAY: Duration = Duration::from_millis(4);
 
-const RETRY: Duration = Duration::from_millis(500);
+pub(super) const RETRY: Duration = Duration::from_millis(500);
 
 /// The time after the last fault within which a cluster must serve.
 const RECOVERY: Duration = Duration::from_secs(90);
@@ -34,6 +34,10 @@ pub(super) struct Cluster<S: Service> {
     members: Mutex<Vec<Member<S::Handle>>>,
     /// Runs the clients, and the operator's work on this cluster.
     pub control: Process,
+    /// Whether the operator has called `init`.
+    pub was_initialized: AtomicBool,
+    /// Whether a member has been admitted, as far as the operator has seen.
+    pub was_founded: AtomicBool,
     /// Whether the workload has ended.
     is_quiet: AtomicBool,
     /// Each running client has a receiver.
@@ -64,12 +68,15 @@ impl<S: Service> Cluster<S> {
             number: run.count_cluster(),
             members: Mutex::default(),
             control: run.start(OPERATOR),
+            was_initialized: false.into(),
+            was_founded: false.into(),
             is_quiet: false.into(),
             clients: watch::Sender::new(()),
             steps: watch::Sender::new(()),
         });
         let founders = Vec::from_iter((0..cluster.service.founders()).map(|_| cluster.name(cluster.provision())));
         run.note(format!("found {} on {}", cluster.service, founders.join(", ")));
+        cluster.control.spawn(Box::pin(cluster.clone().initialize()));
         for _ in 0..clients {
             cluster.start_client(cluster.clone().run_client());
         }
@@ -131,6 +138,10 @@ impl<S: Service> Cluster<S> {
     pub fn count_acknowledgment(&self, id: usize) {
         self.run.count_acknowledgment();
         self.member(id, |member| member.has_served = true);
+        if !self.was_initialized.load(Relaxed) {
+            self.run.fail(format!("a cluster serves before init: {}", self.name(id)));
+        }
+        self.was_founded.store(true, Relaxed);
         let unstarted = self.those(|member| member.starts == 0);
         if let Some(absent) = unstarted.first().filter(|id| S::AWAITS_FOUNDERS && **id < self.service.founders()) {
             self.run.fail(format!("a cluster serves before all founders have started: {}", self.name(*absent)));

@@ -27,7 +27,6 @@ pub(super) struct Member<H> {
     pub is_retired: bool,
     /// Whether its restart is postponed.
     pub stays_down: bool,
-    has_opened: bool,
     pub has_served: bool,
     /// Whether it has lost its volume, and not served since. Only then may it report lost state.
     pub is_damaged: bool,
@@ -69,7 +68,6 @@ impl<H> Member<H> {
             is_unconfirmed: false,
             is_retired: false,
             stays_down: false,
-            has_opened: false,
             has_served: false,
             is_damaged: false,
             losses: 0,
@@ -136,6 +134,7 @@ pub(super) async fn supervise<S: Service>(cluster: Arc<Cluster<S>>, id: usize) {
             lock(&run.world.disk).put(machine, &path, bytes);
         }
         if let Some(image) = cluster.member(id, |member| member.next_volume.take()) {
+            cluster.note_admission(id);
             lock(&run.world.disk).replace(machine, image);
         }
         if cluster.member(id, |member| member.is_retired) {
@@ -183,7 +182,6 @@ async fn serve<S: Service>(cluster: Arc<Cluster<S>>, id: usize, mistake: Option<
         Ok(handle) => {
             cluster.member(id, |member| {
                 member.handle = Some(handle.clone());
-                member.has_opened = true;
                 member.last_error.clear();
             });
             S::watch(&cluster, id, &handle).await
@@ -206,7 +204,6 @@ pub(super) fn config<S: Service>(cluster: &Cluster<S>, id: usize) -> Config {
     settings::tune(&mut config);
     config.timers.scale /=
         1.0 + f64::from(cluster.run.world.faults(cluster.machine(id), |it| it.drift_percent)) / 100.0;
-    config.found = cluster.service.found(!cluster.member(id, |member| member.has_opened));
     // Later members are left to find out that the cluster uses postcard.
     config.encoding = cluster.run.encoding().filter(|encoding| id < founders || *encoding == Encoding::Cbor);
     config

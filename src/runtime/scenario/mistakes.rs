@@ -23,8 +23,6 @@ pub(super) enum Mistake {
     SharedSetting,
     /// A later member is started like a founder.
     NoJoin,
-    /// It is declared that the member has run before.
-    NeverFound,
     /// The member has the ID of another.
     Id(usize),
     /// The address of the member with this ID has another port.
@@ -52,7 +50,6 @@ impl Mistake {
     pub fn apply(&self, config: &mut Config) {
         match self {
             Mistake::ClusterName => config.cluster = format!("mistyped-{}", config.id),
-            Mistake::NeverFound => config.found = Some(false),
             Mistake::Id(other) if *other < config.addresses.len() => {
                 config.listen = Some(config.addresses[config.id].clone());
                 config.id = *other;
@@ -192,7 +189,6 @@ impl<S: Service> Target<S> {
             Mistake::Engine,
             Mistake::SharedSetting,
             Mistake::NoJoin,
-            Mistake::NeverFound,
             Mistake::Id(other),
             Mistake::Port(other),
             Mistake::Port(self.id),
@@ -222,11 +218,9 @@ impl<S: Service> Target<S> {
         // So would founders that all make the same mistake. The first one keeps its options to prevent that.
         let is_witness = self.id == 0;
         match mistake {
-            Mistake::NeverFound | Mistake::DamagedBackup => true,
+            Mistake::DamagedBackup => true,
             // A release with another version may encode the same state differently.
             Mistake::SharedSetting if cluster.service.has_next_release() => false,
-            // With the ID of the only founder, a new node is that founder on an empty volume.
-            Mistake::Id(_) if cluster.service.founders() == 1 => false,
             // An ID that no storage has used goes to the first node that claims it.
             Mistake::Id(other) => !is_alone && !cluster.service.is_orchestrated() && cluster.has_founded(*other),
             // A new node is known only by its address, and is admitted under another one as a further member.

@@ -34,6 +34,7 @@ mod deployment;
 mod dynamo;
 mod exercises;
 mod faults;
+mod founding;
 mod locks;
 mod member;
 mod mistakes;

@@ -41,11 +41,6 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
         true
     }
 
-    /// Returns the value of [`Config::found`] at a member's first start, or at a later one.
-    fn found(&self, is_first_start: bool) -> Option<bool> {
-        Some(is_first_start)
-    }
-
     /// Returns whether the options never change, and members join and replace themselves under IDs of the cluster.
     fn is_orchestrated(&self) -> bool {
         false

@@ -74,6 +74,10 @@ where
     /// addresses of the nodes that exist so far. If the founders have the lowest IDs, a new cluster serves requests
     /// once all of them have connected to one another.
     ///
+    /// Unless all addresses are loopback, a new cluster needs [`init`](crate::runtime::init) on the directory of one
+    /// founder. A later node serves once a member that has its [address](Self::peers) has admitted it. Without those,
+    /// calls fail with [`node::Error::NotAdmitted`] after 10 s.
+    ///
     /// # Errors
     ///
     /// Returns [`node::Error::Config`] if the directory was started with other founders, quorums, tokens or another
@@ -90,8 +94,10 @@ where
         let are_first = dynamo.founders().map(usize::from).eq(0..founders) && founders <= config.addresses.len();
         let settings = settings(dynamo.shared_settings(), processes);
         let (_, _, write_quorum) = dynamo.quorums();
+        let lowest_founder = dynamo.founders().map(usize::from).min().unwrap_or(0);
         let builder = Node::builder(WithListing(dynamo)).config(config).reserve_ids(processes).remedy(REMEDY);
-        let founders = if are_first { founders } else { 0 };
+        let (builder, founders) =
+            if are_first { (builder, founders) } else { (builder.without_founders(lowest_founder), 0) };
         let storage = builder.open_storage::<K, V>(directory.into(), "dynamo", founders, settings, None, |_| Ok(false));
         let (store, members, tcp) = storage.await?;
         let node = builder.start_encoded(members, store, tcp).await?;
@@ -122,7 +128,7 @@ where
     pub async fn get(&self, key: K) -> Result<(Vec<V>, Context), Error> {
         let key = self.admit(key)?;
         match self.call(|number| Request::Get { number, key }).await? {
-            Indication::Values(_, values, context) => Ok((values, context)),
+            Indication::Values(_, values, context) => Ok((values, self.masked(context).await?)),
             _ => unreachable!("a read returns values"),
         }
     }
@@ -136,6 +142,7 @@ where
     pub async fn put(&self, key: K, value: V, context: Context) -> Result<(), Error> {
         let key = self.admit(key)?;
         let value = self.admit(value)?;
+        let context = self.masked(context).await?;
         self.call(|number| Request::Put { number, key, value, context }).await.map(drop)
     }
 
@@ -146,6 +153,7 @@ where
     /// See [`put`](Self::put).
     pub async fn delete(&self, key: K, context: Context) -> Result<(), Error> {
         let key = self.admit(key)?;
+        let context = self.masked(context).await?;
         self.call(|number| Request::Delete { number, key, context }).await.map(drop)
     }
 
@@ -198,6 +206,15 @@ where
         }
     }
 
+    /// Waits until this node belongs to a cluster.
+    ///
+    /// # Errors
+    ///
+    /// See [`Handle::ready`].
+    pub async fn ready(&self) -> Result<(), node::Error> {
+        on_node!(&self.node, node => node.ready().await)
+    }
+
     /// Returns the list of nodes, to add one or to change an address.
     pub fn peers(&self) -> Peers {
         on_node!(&self.node, node => node.peers())
@@ -225,11 +242,19 @@ where
         }
     }
 
+    /// Ties a context to the ID of this cluster, or unties it. Another cluster may have the same name, keys and clocks.
+    async fn masked(&self, context: Context) -> Result<Context, node::Error> {
+        on_node!(&self.node, node => node.admitted().await)?;
+        let cluster = on_node!(&self.node, node => node.host()).and_then(|host| host.cluster());
+        Ok(context.masked(cluster.unwrap_or(0)))
+    }
+
     async fn call(&self, request: impl FnOnce(u64) -> Request<K, V>) -> Result<Indication<V>, Error> {
         let number = self.numbers.fetch_add(1, Relaxed);
         let response = match &self.node {
             AnyNode::Plain(node) => node.call_numbered(request(number), number, |it| Some(it.number())).await?,
             AnyNode::Opened(node, _) => {
+                node.admitted().await?;
                 match node.call_numbered(Either::First(request(number)), number, listing::number_of).await? {
                     Either::First(response) => response,
                     Either::Second(_) => unreachable!("a page has the number of a listing"),

@@ -125,7 +125,7 @@ where
 
 async fn start<M, K>(
     process: Pbft<M, K>,
-    mut config: Config,
+    config: Config,
     directory: PathBuf,
     may_be_empty: bool,
     accepted_change: Option<u64>,
@@ -143,7 +143,6 @@ where
     if config.encoding == Some(Encoding::Postcard) {
         return Err(invalid("encoding", "PBFT supports only CBOR; remove the key".into()).into());
     }
-    config.found = config.found.filter(|_| !may_be_empty);
     let label = process.shared_settings();
     let is_replica = config.id < replicas;
     let mut settings = settings::of_process(&process, is_replica)?;

@@ -1,4 +1,5 @@
-//! Decides whether addresses stay on this machine. Only a node whose addresses all do may run without credentials.
+//! Decides whether addresses stay on this machine. Only a node whose addresses all do may run without credentials,
+//! or found a cluster without `init`.
 
 use crate::runtime::env::net::lookup_host;
 use crate::runtime::env::simulated::Process;
@@ -55,6 +56,12 @@ pub async fn find_remote(addresses: &[String]) -> Option<Remote> {
         return Some(Remote { address: address.clone(), unresolved });
     }
     None
+}
+
+/// Returns whether all of these addresses are on one machine. Simulated machines are separate, although they need no
+/// credentials.
+pub(in crate::runtime) async fn is_one_machine(addresses: &[String]) -> bool {
+    Process::current().is_none() && find_remote(addresses).await.is_none()
 }
 
 #[cfg(test)]

@@ -17,7 +17,7 @@ fn cluster(masters: usize) -> gfs::Cluster {
     settings.heartbeat = Duration::from_millis(100);
     settings.timeout = Duration::from_secs(2);
     settings.lease = Duration::from_secs(2);
-    let cluster = gfs::Cluster::new("files", settings).masters((0..masters).map(address)).found(false);
+    let cluster = gfs::Cluster::new("files", settings).masters((0..masters).map(address));
     cluster.chunk_servers([address(masters)]).clients([address(masters + 1)])
 }
 

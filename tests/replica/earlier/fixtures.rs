@@ -69,10 +69,9 @@ impl Fixture {
         self.directory.path().join(name.to_string())
     }
 
-    /// Returns a configuration with which a node refuses to start on an empty directory.
+    /// Returns the configuration of a node.
     pub fn config(&self, id: usize, encoding: Option<Encoding>) -> Config {
         let mut config = Config::new(id, &self.addresses);
-        config.found = Some(false);
         config.encoding = encoding;
         config
     }

@@ -93,24 +93,16 @@ async fn a_rising_setting_binds_once_a_peer_has_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_new_replica_of_a_set_with_another_initial_value_can_be_corrected_until_its_first_edit() {
-    for has_edited in [false, true] {
-        let (sandbox, handles) = start(Kind::Set, 0..2).await;
-        let mistaken = open_changed(&sandbox, Kind::Set, 2, Change::InitialValue, |_| {}).await.unwrap();
-        assert!(!has_edited || mistaken.serves(2).await);
-        sleep(SETTLE).await;
-        assert_eq!(handles[0].elements().await, [item(0), item(1)]);
-        assert!(!mistaken.elements().await.contains(&item(0)));
-        mistaken.shutdown().await;
-        if has_edited {
-            let error = open(&sandbox, Kind::Set, 2, |_| {}).await.err().unwrap();
-            assert!(error.contains("initial value") && error.contains("empty directory"), "{error}");
-            sandbox.wipe(2);
-        }
-        let corrected = open(&sandbox, Kind::Set, 2, |_| {}).await.unwrap();
-        sleep(SETTLE).await;
-        assert_eq!(corrected.elements().await, [item(0), item(1)]);
-    }
+async fn a_new_replica_of_a_set_with_another_initial_value_is_not_admitted_and_can_be_corrected() {
+    let (sandbox, handles) = start(Kind::Set, 0..2).await;
+    let mistaken = open_changed(&sandbox, Kind::Set, 2, Change::InitialValue, |_| {}).await.unwrap();
+    assert!(!mistaken.serves(2).await);
+    let obstacle = mistaken.obstacle().await.unwrap();
+    assert!(obstacle.contains("initial value"), "{obstacle}");
+    mistaken.shutdown().await;
+    let corrected = open(&sandbox, Kind::Set, 2, |_| {}).await.unwrap();
+    sleep(SETTLE).await;
+    assert_eq!(corrected.elements().await, [item(0), item(1)]);
 }
 
 type Map<V> = crdt::Map<Item, V>;

@@ -42,6 +42,7 @@ const LAYERS: &[&[&str]] = &[
     &["systems::spanner"],
     &["systems::gfs"],
     &["systems::map_reduce"],
+    &["init"],
     &["scenario"],
 ];
 

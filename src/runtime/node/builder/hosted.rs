@@ -27,7 +27,9 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
     /// names the format of that data, such as `"paxos"`; it must be the same on all nodes and at every start.
     ///
     /// The [host] detects a lost disk and rejects the nodes of other clusters. A new cluster therefore takes its first
-    /// step once *all* of its nodes have connected to one another. Requests wait until then.
+    /// step once *all* of its nodes have connected to one another. Unless all addresses are loopback, it also needs
+    /// [`init`](crate::runtime::init) on the directory of one node. Requests wait until then, and
+    /// [`ready`](Handle::ready) says for what.
     ///
     /// The node binds its own address, unless [`transport`](Self::transport) has given it a bound port. The TCP
     /// settings may then be those of the port or those of the configuration.
@@ -177,6 +179,7 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
         self.parts.config.consistent()?;
         let mut site = hosting::Site::new(directory, host::FILE, self.parts.config.clone(), algorithm);
         (site.founders, site.is_static, site.is_replaceable) = (0, true, self.parts.is_replaceable);
+        site.initiator = self.parts.initiator;
         adapt(&mut site);
         Ok(site)
     }
@@ -223,6 +226,12 @@ impl<A: Module, T, S> Builder<A, T, S> {
         self
     }
 
+    /// Lets one node found the cluster alone, and all others join it. On loopback, node `id` does so without a permit.
+    pub(in crate::runtime) fn without_founders(mut self, id: usize) -> Self {
+        self.parts.initiator = Some(id);
+        self
+    }
+
     /// Sets what an error advises if the node has lost its data.
     pub(in crate::runtime) fn remedy(mut self, remedy: Remedy) -> Self {
         self.parts.remedy = remedy;
@@ -259,6 +268,7 @@ async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>
         None => hosting::Site::bind(&site.config).await?,
     };
     site.check_first_start(&mut tcp).await.map_err(|error| with_remedy(error, remedy))?;
+    site.locate(&tcp).await;
     let open = move || {
         let (mut store, members) = site.open::<S, F>(|_| true).map_err(|error| with_remedy(error, remedy))?;
         store.writes_deltas = TypeId::of::<F>() == TypeId::of::<Whole>();

@@ -9,4 +9,4 @@ pub(in crate::runtime) use replacement::Exporter;
 pub use site::knowing_peer;
 pub(in crate::runtime) use site::{Site, blocking, peer_knowing_another};
 pub use supervisor::Policy;
-pub(in crate::runtime) use supervisor::Supervisor;
+pub(in crate::runtime) use supervisor::{ADMISSION_TIMEOUT, Supervisor};

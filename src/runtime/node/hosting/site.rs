@@ -4,17 +4,18 @@
 //! storage is complete, which makes the creation atomic.
 
 use crate::runtime::codec::Format;
-use crate::runtime::env::{self, Tunable, fs, thread};
+use crate::runtime::env::{self, Tunable, fs, private, thread};
 use crate::runtime::host::{
-    Changes, Extension, FILE, Founding, Members, NotAdopted, Record, Setting, Stage, Succession, may_create, micros,
+    Changes, Extension, FILE, Founding, Members, NotAdopted, PERMIT, Record, Setting, Stage, Succession, micros,
 };
 use crate::runtime::node::{Config, ConfigError, Error};
 use crate::runtime::store::disk::{self, Fault, Form, sync_parent};
 use crate::runtime::store::{Disk, Owner};
+use crate::runtime::transport::loopback::is_one_machine;
 use crate::runtime::transport::tcp::{StoreNumber, Tcp};
 use serde::{Serialize, de::DeserializeOwned};
 use std::io;
-use std::io::ErrorKind::{AlreadyExists, NotFound};
+use std::io::ErrorKind::NotFound;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -34,8 +35,14 @@ pub(in crate::runtime) struct Site {
     pub owner: Owner,
     /// The number of initial members. A node that joins later has more addresses.
     pub founders: usize,
+    /// Set if one node founds the cluster alone, and all others join it. On loopback, this one needs no permit.
+    pub initiator: Option<usize>,
+    /// The file that permits a founding, if it exists.
+    pub permit: PathBuf,
+    /// Whether the node may be new, and all its addresses are loopback.
+    is_new_on_loopback: bool,
     pub extension: Option<&'static dyn Extension>,
-    /// Whether the configuration alone lists the members. Nodes other than founders are then admitted at once.
+    /// Whether the configuration alone lists the members. Any member then admits a node that is no founder.
     pub is_static: bool,
     /// Whether new storage may take the place of storage that the node has lost.
     pub is_replaceable: bool,
@@ -64,9 +71,12 @@ impl Site {
         let (extension, is_static, is_replaceable, is_admitted, discards_unused) = Default::default();
         Site {
             file,
+            permit: directory.join(PERMIT),
             directory,
             owner,
             founders,
+            initiator: None,
+            is_new_on_loopback: false,
             extension,
             is_static,
             is_replaceable,
@@ -123,6 +133,17 @@ impl Site {
         fs::exists(&self.file)
     }
 
+    /// Finds out whether the node needs no permit. A member skips that, since a lookup can take seconds.
+    pub async fn locate(&mut self, tcp: &Tcp) {
+        let file = self.file.clone();
+        let is_member = move || Record::read(&file).is_ok_and(|it| it.is_some_and(|it| it.stage > Stage::Waiting));
+        if blocking(is_member).await.is_ok_and(|is_member| !is_member) {
+            let mut addresses = self.config.peer_addresses();
+            addresses.insert(0, tcp.address().to_string());
+            self.is_new_on_loopback = is_one_machine(&addresses).await;
+        }
+    }
+
     /// Refuses to create a directory if a peer has evidence that the node had one. Changes nothing.
     pub async fn check_first_start(&self, tcp: &mut Tcp) -> Result<(), Error> {
         self.config.permit(tcp).await?;
@@ -131,11 +152,6 @@ impl Site {
         }
         let path = self.directory.display();
         let is_founder = self.config.id < self.founders && self.succession.is_none();
-        if !may_create(self.config.found, !self.is_static && !is_founder) {
-            return Err(Error::LostState(format!(
-                "{path} has no storage, and the options say that this is not its first start"
-            )));
-        }
         // A node with an assigned ID must be refused after it has a record, so that it requests another ID next time.
         if !self.is_admitted
             && !self.discards_unused
@@ -223,11 +239,17 @@ impl Site {
     }
 
     fn must_wait(&self, record: &Record) -> bool {
-        !self.is_admitted && (!self.is_static || self.config.id < record.founders)
+        let has_promised_nothing = self.is_replaceable && self.config.id >= record.founders;
+        !self.is_admitted && !has_promised_nothing
     }
 
     fn configured(&self, mut members: Members) -> Members {
-        (members.extension, members.is_static) = (self.extension, self.is_static);
+        members.extension = self.extension;
+        members.is_static = self.is_static;
+        members.has_no_founders = self.initiator.is_some();
+        members.permit.clone_from(&self.permit);
+        members.live().founds_on_loopback =
+            self.is_new_on_loopback && self.initiator.is_none_or(|initiator| initiator == self.config.id);
         members.configure(&self.config.addresses);
         members
     }
@@ -287,15 +309,8 @@ impl Site {
         if let Some(last) = self.directory.ancestors().find(|it| fs::exists(it)) {
             let _ = (sync_parent(last), disk::sync_directory(last));
         }
-        let missing = self.directory.ancestors().take_while(|it| !fs::exists(it));
-        for (height, missing) in Vec::from_iter(missing).into_iter().enumerate().rev() {
-            let created = if height == 0 { fs::create_private_directory(missing) } else { fs::create_dir(missing) };
-            match created.and_then(|()| sync_parent(missing)) {
-                // Another process was faster.
-                Err(error) if fs::is_dir(missing) && error.kind() == AlreadyExists => {}
-                created => created.map_err(|error| io::Error::other(format!("{}: {error}", missing.display())))?,
-            }
-        }
+        let named = |error| io::Error::other(format!("{}: {error}", self.directory.display()));
+        private::create_directory(&self.directory).map_err(named)?;
         Ok(fs::lock_dir(&self.directory))
     }
 }

@@ -30,6 +30,9 @@ const TICK: Tunable<Duration> =
 const CLOSING: Tunable<Duration> =
     Tunable::new("last save timeout", Duration::from_secs(5), Duration::from_millis(1250)..=Duration::from_secs(10));
 
+/// The time after which a node reports that it is not admitted.
+pub(in crate::runtime) const ADMISSION_TIMEOUT: Duration = Duration::from_secs(10);
+
 /// The losses at which the host stops its node. A program that keeps running must report the loss itself.
 #[derive(Clone, Copy, Debug)]
 pub struct Policy {
@@ -71,13 +74,16 @@ impl Supervisor {
         members.live().is_first_run = incarnation == 1 || !is_admitted;
         // A disconnected peer dials at least that often.
         let interval = config.transport.keep_alive.min(config.transport.backoff_limit);
-        let may_be_wiped_founder = members.is_founder() && config.found != Some(true);
-        let listening = if may_be_wiped_founder { interval + interval / 4 } else { Duration::ZERO };
+        let listening = if members.must_listen() { interval + interval / 4 } else { Duration::ZERO };
         let (end, listener) = (CancellationToken::new(), members.clone());
         let listen = async move {
             sleep(listening).await;
             listener.live().has_listened = true;
             listener.notify();
+            sleep(ADMISSION_TIMEOUT.saturating_sub(listening)).await;
+            if !listener.is_admitted() {
+                tracing::warn!(node = listener.id(), "{}", listener.obstacle_to_admission());
+            }
         };
         let follow = follow(members.clone(), config.addresses.clone(), peers.clone(), counters.clone());
         env::spawn(end.clone().run_until_cancelled_owned(listen));
@@ -88,10 +94,7 @@ impl Supervisor {
 
     /// Waits until the node may take steps.
     pub async fn admitted(&self) {
-        let mut changes = self.members.subscribe();
-        while !self.members.live().is_admitted {
-            let _ = changes.changed().await;
-        }
+        self.members.admitted().await;
         self.members.audit("the admission", |saved| saved.stage == Stage::Admitted);
     }
 

@@ -6,6 +6,7 @@ use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::log::transfer::{Cursor, Item};
 use crate::runtime::replica::values::encoding::{Blob, Chunks, Values};
+use crate::runtime::replica::values::numbering::Numbering;
 use crate::runtime::replica::values::tag::Tag;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -37,9 +38,14 @@ pub(super) struct Sender {
 }
 
 impl Sender {
-    pub fn new(cursor: Cursor, source: Source, spool: Spool) -> Self {
+    pub fn new(cursor: Cursor, source: Source, numbering: Numbering, spool: Spool) -> Self {
         let Source { index, version, chunks, commands } = source;
-        let begin = Item::BeginVersion(index, Tag::new(version, Encoding::Cbor));
+        let tag = Tag::new(version, Encoding::Cbor);
+        let begin = if numbering.is_empty() {
+            Item::BeginVersion(index, tag)
+        } else {
+            Item::BeginRenumbered(index, tag, numbering)
+        };
         let (last, requested) = ((cursor, begin), Instant::now());
         Sender { last, requested, version, chunks: Some(chunks), commands, spool: Some(spool), sent: 0 }
     }
@@ -108,12 +114,13 @@ impl Sender {
 
 /// Returns whether a transfer with chunks of at most `size` bytes may have these two items in a row.
 fn may_follow(last: &Item, next: &Item, size: u64) -> bool {
-    let is_in_snapshot = matches!(last, Item::Begin(_) | Item::BeginVersion(..) | Item::Chunk(_));
+    let is_in_snapshot =
+        matches!(last, Item::Begin(_) | Item::BeginVersion(..) | Item::BeginRenumbered(..) | Item::Chunk(_));
     match next {
         Item::Chunk(chunk) => is_in_snapshot && (1..=size).contains(&(chunk.bytes().len() as u64)),
         Item::EndOfSnapshot => is_in_snapshot,
         Item::Commands(_) => matches!(last, Item::EndOfSnapshot | Item::Commands(_)),
         Item::End => !is_in_snapshot,
-        Item::Begin(_) | Item::BeginVersion(..) | Item::Unknown => false,
+        Item::Begin(_) | Item::BeginVersion(..) | Item::BeginRenumbered(..) | Item::Unknown => false,
     }
 }

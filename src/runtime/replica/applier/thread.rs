@@ -4,6 +4,7 @@ mod commands;
 mod digests;
 mod first_state;
 mod invariants;
+mod numbering;
 mod transfers;
 mod upgrade;
 
@@ -164,6 +165,9 @@ impl<A: Application> Thread<A> {
     fn on_committed(&mut self, committed: Committed<A::Output>) -> Result<(), Error> {
         let Committed { first, image, commands, mut updates, mut proposals, reads } = committed;
         self.follow_encoding();
+        if let Some(numbering) = updates.numbering {
+            self.renumber(numbering)?;
+        }
         if let Some(versions) = updates.versions {
             (self.upgrade.versions, self.next_poll) = (versions, Instant::now());
         }
@@ -225,7 +229,7 @@ impl<A: Application> Thread<A> {
             },
             Task::Export(export) => self.export(export).map(|()| Ok(None))?,
         };
-        self.answers.add(call, output.map(|output| (self.applied, output)));
+        self.answers.add(call, output.map(|output| (self.applied_index(), output)));
         Ok(())
     }
 

@@ -10,15 +10,20 @@ use crate::runtime::replica::values::encoding::Blob;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+/// The bit of an ID that says that the lower ones are masked with the cluster's ID. No index of a log reaches it, and
+/// JavaScript can still represent the result.
+const NAMES_CLUSTER: u64 = 1 << 52;
+
 /// A client's session, for [`Replica::propose_once`]. It works on every replica of its cluster, and can be stored, so
 /// that a client can retry after its own restart.
 ///
 /// Only a [`DiskStateMachine`](super::DiskStateMachine) has sessions; a machine in memory has
 /// [keys](Replica::propose_with_key). A cluster keeps the 250,000 sessions that were used most recently.
 ///
-/// A restored or recovered cluster has none of the old cluster's sessions.
+/// A session names its cluster. Any other refuses it with [`Error::SessionExpired`], also one that was restored from it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Session {
+    /// The index of the log at which the session was opened, [masked](NAMES_CLUSTER) unless a member was too old.
     id: u64,
     /// The sequence number of the current command.
     serial: u64,
@@ -44,7 +49,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
         loop {
             match self.call(Action::OpenSession).await {
                 Err(Error::OutputLost) => {}
-                opened => return opened.map(|(id, _)| Session { id, serial: 1 }),
+                opened => return opened.map(|(id, _)| Session { id: self.name_cluster_in(id), serial: 1 }),
             }
         }
     }
@@ -68,7 +73,8 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// - [`Error::Invalid`] if the machine is in memory.
     pub async fn propose_once(&self, session: &mut Session, command: C) -> Result<O, Error> {
         self.check_sessions()?;
-        let Session { id, serial } = *session;
+        let id = self.log_index_of(session).await?;
+        let serial = session.serial;
         let bytes = self.encode(command)?;
         let command = Command::from(self.tag(bytes.clone(), id).await?);
         let mut is_unordered = false;
@@ -90,12 +96,35 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
         result
     }
 
+    fn name_cluster_in(&self, log_index: u64) -> u64 {
+        let members = &self.shared.members;
+        let cluster = members.cluster().filter(|_| members.has_named_sessions());
+        cluster.map_or(log_index, |cluster| mask(log_index, cluster))
+    }
+
+    /// For a session of another cluster the result is a random number, at which this one has opened none.
+    async fn log_index_of(&self, session: &Session) -> Result<u64, Error> {
+        if session.id & NAMES_CLUSTER == 0 {
+            return Ok(session.id);
+        }
+        // A new replica learns the cluster's ID at its admission.
+        if !self.shared.members.is_admitted() {
+            self.barrier().await?;
+        }
+        self.shared.members.cluster().map(|cluster| mask(session.id, cluster)).ok_or(Error::SessionExpired)
+    }
+
     fn check_sessions(&self) -> Result<(), Error> {
         if self.shared.declared.retries == Retries::Sessions {
             return Ok(());
         }
         Err(Error::Invalid("only a machine on disk has sessions; retry with propose_with_key instead".into()))
     }
+}
+
+/// Turns an index of the log into the ID of a session, and back.
+fn mask(number: u64, cluster: u64) -> u64 {
+    number ^ (NAMES_CLUSTER | (cluster % NAMES_CLUSTER))
 }
 
 /// Each new hash map has its own order. Even two entries keep theirs 40 times only once in 10^12.

@@ -2,7 +2,7 @@
 
 use super::Driver;
 use super::clocks::Now;
-use crate::runtime::env;
+use crate::runtime::env::{self, lock};
 use crate::runtime::replica::log::actor::Note;
 use crate::runtime::replica::log::clock_note::ClockNote;
 use crate::runtime::replica::shared::call::Action;
@@ -35,7 +35,8 @@ impl<O: Send + 'static> Driver<O> {
     pub(super) fn stamp(&mut self) -> Stamp {
         let configuration = self.shared.view.borrow().configuration;
         let time = self.reads_clocks.then(|| self.clocks.time(configuration, now())).flatten();
-        Stamp { time, is_for_all: self.shared.declared.can_read_time }
+        let is_for_all = self.shared.declared.can_read_time || lock(&self.shared.figures).must_jump;
+        Stamp { time, is_for_all }
     }
 
     /// A command waits for the time.

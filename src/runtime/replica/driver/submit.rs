@@ -170,7 +170,7 @@ impl<O: Send + 'static> Driver<O> {
         let figures = lock(&self.shared.figures);
         let commit = figures.committed_log_index;
         let reconciler = self.reconciler.get_or_insert_with(|| {
-            self.promotions.required = figures.committed_index;
+            self.promotions.required = figures.committed_position;
             Reconciler::new(own, commit, roster.version, roster.voters(), roster.members())
         });
         let candidates = roster.voters().difference(view.configuration.voters());

@@ -5,8 +5,8 @@ use crate::consensus::replicated_log::DurableOf;
 use serde::Serialize;
 use stateright::actor::Id;
 
-/// The log indices that a restored or recovered cluster skips, which are more than any cluster uses. The ID of a
-/// session is a log index, and the old cluster may have opened more sessions than the new one knows of.
+/// The log indices that a restored or recovered cluster skips, which are more than any cluster uses. That tells the
+/// locks of the restore, and sets its sessions apart from those of the previous release, whose IDs are log indices.
 pub(crate) const SKIPPED: u64 = 1 << 40;
 
 /// The role of a replica.
@@ -36,6 +36,10 @@ pub(crate) struct Figures {
     pub committed_log_index: u64,
     /// The index of the application's last committed command.
     pub committed_index: u64,
+    /// The position of that command.
+    pub committed_position: u64,
+    /// Whether the next command needs the date for its index.
+    pub must_jump: bool,
     /// On the leader, the last entry that each follower has acknowledged.
     pub matched: Vec<(Id, u64)>,
 }
@@ -51,6 +55,8 @@ impl Figures {
         self.term = durable.ballot.term;
         self.last_log_index = durable.log.last().index;
         self.committed_log_index = commit;
-        self.committed_index = machine.index;
+        self.committed_index = machine.numbering.index(machine.index);
+        self.committed_position = machine.index;
+        self.must_jump = machine.must_jump;
     }
 }

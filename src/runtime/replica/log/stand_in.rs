@@ -10,6 +10,7 @@ use crate::runtime::replica::members::reuse::Generations;
 use crate::runtime::replica::members::roster::Roster;
 use crate::runtime::replica::values::encoding::Blob;
 use crate::runtime::replica::values::envelope::{Envelope, Request};
+use crate::runtime::replica::values::numbering::Numbering;
 use crate::runtime::replica::values::tagged::Tagged;
 use crate::runtime::replica::versions::activation::Versions;
 use serde::{Deserialize, Serialize};
@@ -47,6 +48,8 @@ pub(crate) enum Part {
     LoggedBacklog(Vec<Logged>),
     /// Only a cluster that has reused an ID has this part.
     Generations(Arc<Generations>),
+    /// Only a restored or recovered cluster has this part. The flag says that its indices have yet to jump.
+    Numbering(Numbering, bool),
 }
 
 /// A whole state from a snapshot of commit 28eb5bf0.
@@ -65,6 +68,9 @@ pub(crate) struct StandIn {
     pub time: u64,
     pub roster: Arc<Roster>,
     pub generations: Arc<Generations>,
+    pub numbering: Numbering,
+    /// Whether the cluster was restored or recovered, and has had no command since.
+    pub must_jump: bool,
     /// The state before the backlog, until the machine has stored it.
     pub image: Option<Image>,
     /// The last commands, until they are indicated and the machine has stored them.
@@ -84,11 +90,12 @@ pub(crate) struct Updates {
     pub marker: Option<u64>,
     /// The time of a snapshot that was restored.
     pub time: Option<u64>,
+    pub numbering: Option<Numbering>,
 }
 
 impl Updates {
     pub fn is_empty(&self) -> bool {
-        self.versions.is_none() && self.marker.is_none() && self.time.is_none()
+        self.versions.is_none() && self.marker.is_none() && self.time.is_none() && self.numbering.is_none()
     }
 }
 
@@ -101,6 +108,8 @@ impl StandIn {
             time: 0,
             roster,
             generations: Arc::default(),
+            numbering: Numbering::default(),
+            must_jump: false,
             image: None,
             backlog,
             backlog_bytes: 0,
@@ -161,6 +170,11 @@ impl StandIn {
     /// Gives a command its index and its final time. After the first envelope every command gets one, so that a machine
     /// on disk need not store the time.
     fn commit(&mut self, mut logged: Logged) -> Output {
+        if std::mem::take(&mut self.must_jump) {
+            // The replicated time may be that of the backup, which is the same at each restore.
+            self.numbering.jump(self.index, logged.envelope.as_ref().map_or(0, |envelope| envelope.time));
+            self.updates.numbering = Some(self.numbering.clone());
+        }
         self.index += 1;
         self.time = self.time.max(logged.envelope.as_ref().map_or(0, |envelope| envelope.time));
         invariant!(
@@ -250,7 +264,9 @@ impl StateMachine for StandIn {
         let time = (self.time > 0).then_some(Part::Time(self.time));
         let chunks = chunks.into_iter().map(Part::Chunk);
         let generations = (!self.generations.is_empty()).then(|| Part::Generations(self.generations.clone()));
-        let front = iter::once(head).chain(versions).chain(time).chain(generations);
+        let is_renumbered = self.must_jump || !self.numbering.is_empty();
+        let numbering = is_renumbered.then(|| Part::Numbering(self.numbering.clone(), self.must_jump));
+        let front = iter::once(head).chain(versions).chain(time).chain(generations).chain(numbering);
         let parts = Vec::from_iter(front.chain(chunks).chain(backlog));
         // An image takes the place of the last commands.
         invariant!(
@@ -279,6 +295,11 @@ impl StateMachine for StandIn {
                     self.updates.versions = Some(self.versions.clone());
                 }
                 Part::Generations(generations) => self.generations = generations.clone(),
+                Part::Numbering(numbering, must_jump) => {
+                    self.numbering = numbering.clone();
+                    self.must_jump = *must_jump;
+                    self.updates.numbering = Some(numbering.clone());
+                }
                 Part::Chunk(chunk) => chunks.push(chunk.clone()),
                 Part::Backlog(commands) => commands.iter().for_each(|bytes| self.push(Tagged::plain(bytes).into())),
                 Part::TaggedBacklog(commands) => commands.iter().for_each(|command| self.push(command.clone().into())),

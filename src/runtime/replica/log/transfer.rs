@@ -1,6 +1,7 @@
 //! The messages that transfer a state machine to another replica.
 
 use crate::runtime::replica::values::encoding::Blob;
+use crate::runtime::replica::values::numbering::Numbering;
 use crate::runtime::replica::values::tag::Tag;
 use serde::{Deserialize, Serialize};
 
@@ -38,4 +39,6 @@ pub(crate) enum Item {
     Unknown,
     /// Like `Begin`, for a later version of the application's format. The commands that follow have it too.
     BeginVersion(u64, Tag),
+    /// Like `BeginVersion`, in a cluster whose indices have jumped.
+    BeginRenumbered(u64, Tag, Numbering),
 }

@@ -8,6 +8,7 @@ use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::values::encoding::{self, Blob, Chunks, Parts};
 use crate::runtime::replica::values::envelope::Envelope;
+use crate::runtime::replica::values::numbering::Numbering;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use std::any::Any;
@@ -62,6 +63,12 @@ pub(crate) trait Application: Send + 'static {
         Ok(())
     }
 
+    fn numbering(&self) -> &Numbering;
+
+    /// Sets the indices that the machine sees. At a start, that must precede [`load`](Self::load).
+    fn renumber(&mut self, numbering: Numbering);
+
+    /// Returns the position of the last command. Only an [`Invocation`] has the application's index.
     fn applied(&self) -> Result<u64, MachineError>;
     fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<Self::Output>, MachineError>;
     fn digest(&self) -> Result<Option<Digest>, MachineError>;

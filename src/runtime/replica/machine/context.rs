@@ -24,8 +24,11 @@ impl<'a> Context<'a> {
         Context { runtime, ..Context::new(index, version, UNIX_EPOCH + Duration::from_millis(millis)) }
     }
 
-    /// Returns the position of the command in the cluster's sequence, from 1 on. It grows with each command. A retry
+    /// Returns the number of the command in the cluster's sequence, from 1 on. It grows with each command. A retry
     /// with a known [key](super::Replica::propose_with_key) takes an index too, which the machine never sees.
+    ///
+    /// After a [restore](super::Options::restore) or a recovery, the indices continue from the date, in microseconds.
+    /// They therefore exceed those of the lost commands too.
     pub fn index(&self) -> u64 {
         self.index
     }

@@ -6,6 +6,7 @@ use super::output_codec::OutputCodec;
 use crate::runtime::codec::{Digest, Encoding, Format, check_postcard};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{self, Chunks, Parts};
+use crate::runtime::replica::values::numbering::Numbering;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::any::Any;
@@ -37,7 +38,7 @@ pub trait DiskStateMachine: Send + 'static {
     /// Returns the index of the last command that was applied, or 0 if there was none.
     fn applied(&self) -> Result<u64, MachineError>;
 
-    /// Applies a command, whose [index](Context::index) is one more than the last. The change need not be durable yet.
+    /// Applies a command, whose [index](Context::index) is above the last. The change need not be durable yet.
     ///
     /// A replica calls only this method, whose default calls [`apply`](Self::apply).
     fn apply_with(&mut self, context: &Context<'_>, command: Self::Command) -> Result<Self::Output, MachineError> {
@@ -78,7 +79,16 @@ pub trait DiskStateMachine: Send + 'static {
     ) -> Result<(), MachineError>;
 }
 
-pub(crate) struct OnDisk<M>(pub M);
+pub(crate) struct OnDisk<M> {
+    machine: M,
+    numbering: Numbering,
+}
+
+impl<M> OnDisk<M> {
+    pub fn new(machine: M) -> Self {
+        OnDisk { machine, numbering: Numbering::default() }
+    }
+}
 
 impl<M: DiskStateMachine> Application for OnDisk<M> {
     type Output = M::Output;
@@ -98,38 +108,49 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
         Declared { can_read_time: true, retries: Retries::Sessions, has_only_locks: false }
     }
 
+    fn numbering(&self) -> &Numbering {
+        &self.numbering
+    }
+
+    fn renumber(&mut self, numbering: Numbering) {
+        self.numbering = numbering;
+    }
+
     fn applied(&self) -> Result<u64, MachineError> {
-        self.0.applied()
+        let index = self.machine.applied()?;
+        let skipped =
+            || format!("it has applied command {index}, which this cluster never had; its files are another's");
+        self.numbering.position(index).ok_or_else(|| skipped().into())
     }
 
     /// The log gives every command after the first envelope its final time, so nothing must be stored for it here.
     fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<M::Output>, MachineError> {
         let time = invocation.envelope.map_or(0, |envelope| envelope.time);
         let context = Context::on_replica(invocation.index, invocation.version, time, None);
-        self.0.apply_with(&context, encoding::decode(invocation.command)?).map(Effect::Applied)
+        self.machine.apply_with(&context, encoding::decode(invocation.command)?).map(Effect::Applied)
     }
 
     fn digest(&self) -> Result<Option<Digest>, MachineError> {
-        Ok(self.0.state_digest()?.map(Digest::from_number))
+        Ok(self.machine.state_digest()?.map(Digest::from_number))
     }
 
     fn flush(&mut self) -> Result<(), MachineError> {
-        self.0.flush()
+        self.machine.flush()
     }
 
     fn read(&self, query: &[u8]) -> Result<Option<M::Output>, MachineError> {
-        self.0.read(encoding::decode(query)?).map(Some)
+        self.machine.read(encoding::decode(query)?).map(Some)
     }
 
     fn state(&self) -> &dyn Any {
-        &self.0
+        &self.machine
     }
 
     fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
-        Ok(Box::new(encoding::chunks(self.0.snapshot()?, size, encoding)))
+        Ok(Box::new(encoding::chunks(self.machine.snapshot()?, size, encoding)))
     }
 
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {
-        self.0.restore(index, parts.map(|part| encoding::decode(&part?)))
+        self.machine.restore(self.numbering.index(index), parts.map(|part| encoding::decode(&part?)))
     }
 }

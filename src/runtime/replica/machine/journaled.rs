@@ -13,6 +13,7 @@ use crate::runtime::replica::storage::recorded_digest::{RecordedDigest, ReplayDi
 use crate::runtime::replica::storage::state_file::Medium;
 use crate::runtime::replica::values::encoding::{self, Blob, Chunks, OwnedChunks, Parts};
 use crate::runtime::replica::values::envelope::Envelope;
+use crate::runtime::replica::values::numbering::Numbering;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use std::any::Any;
@@ -42,6 +43,7 @@ pub(crate) trait State: Sized + Send + 'static {
 pub(crate) struct Journaled<S> {
     whole: Whole<S>,
     journal: Journal,
+    numbering: Numbering,
 }
 
 /// Everything that a snapshot holds.
@@ -91,7 +93,8 @@ impl<S: State> Whole<S> {
 impl<S: State> Journaled<S> {
     pub fn new(state: S) -> Self {
         let whole = Whole { runtime: RuntimeState::default(), state };
-        Journaled { whole, journal: Journal::new(Medium::default(), Upgrades::default(), 0) }
+        let journal = Journal::new(Medium::default(), Upgrades::default(), 0);
+        Journaled { whole, journal, numbering: Numbering::default() }
     }
 
     fn replay(&mut self) -> Result<(), MachineError> {
@@ -106,7 +109,7 @@ impl<S: State> Journaled<S> {
         }
         drop(parts);
         let mut apply = |index, tag, entry: &[u8]| {
-            self.whole.replay(index, tag, entry, &upgrades)?;
+            self.whole.replay(self.numbering.index(index), tag, entry, &upgrades)?;
             let expected = expected.filter(|it| it.lineage == header.lineage && it.index == index);
             expected.map_or(Ok(()), |expected| self.whole.check(&expected))
         };
@@ -188,6 +191,14 @@ impl<S: State> Application for Journaled<S> {
 
     fn load(&mut self) -> Result<(), MachineError> {
         self.replay().map_err(|error| if error.is::<ReplayDiffers>() { error } else { self.journal.file.named(error) })
+    }
+
+    fn numbering(&self) -> &Numbering {
+        &self.numbering
+    }
+
+    fn renumber(&mut self, numbering: Numbering) {
+        self.numbering = numbering;
     }
 
     fn applied(&self) -> Result<u64, MachineError> {

@@ -16,7 +16,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Entry<C> {
-    /// The position of the command among all commands of the cluster: 1, 2, 3, and so on, the same on every replica.
+    /// The [index](super::Context::index) of the command, which is the same on every replica.
     /// The stream leaves out a retry with a known [key](super::Replica::propose_with_key), which takes an index too.
     pub index: u64,
     /// The command.
@@ -27,7 +27,7 @@ pub struct Entry<C> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Lagged {
-    /// The number of indices that were skipped.
+    /// The number of commands that were skipped, including those that the stream would have left out.
     pub skipped: u64,
 }
 
@@ -72,7 +72,7 @@ impl<C: DeserializeOwned> Stream for Applied<C> {
     }
 }
 
-/// The sending side of all streams of a replica.
+/// The sending side of all streams of a replica. It counts in positions, which have no gaps.
 pub(crate) struct Subscribers {
     /// The bytes that may wait in a stream.
     limit: u32,
@@ -126,15 +126,15 @@ impl Subscribers {
     }
 
     /// Publishes an applied command. Never waits.
-    pub fn publish(&self, index: u64, command: &Blob) {
+    pub fn publish(&self, position: u64, index: u64, command: &Blob) {
         let mut state = self.state();
-        invariant!(index == state.last + 1, "command {index} must follow {}, or a reported gap", state.last);
-        state.last = index;
+        invariant!(position == state.last + 1, "command {position} must follow {}, or a reported gap", state.last);
+        state.last = position;
         state.streams.retain_mut(|stream| {
             // A full stream starts a gap. It is reported when it ends, which bounds the number of queued reports.
             if let Ok(room) = stream.room.clone().try_acquire_many_owned(command.weight() as u32) {
-                stream.skip_to(index - 1);
-                stream.last = index;
+                stream.skip_to(position - 1);
+                stream.last = position;
                 stream.passed = 0;
                 let _ = stream.items.send(Ok((index, command.clone(), room)));
             }
@@ -187,13 +187,13 @@ mod tests {
         drop(subscribers.subscribe::<u8>());
         let mut stream = subscribers.subscribe::<u8>();
         assert_eq!(subscribers.state().streams.len(), 1, "dropped streams must not pile up on an idle replica");
-        (1..=5).for_each(|index| subscribers.publish(index, &command));
+        (1..=5).for_each(|index| subscribers.publish(index, index, &command));
         let entry = |index| Some(Ok(Entry { index, command: 7 }));
         assert_eq!([stream.next().await, stream.next().await], [entry(1), entry(2)]);
         subscribers.report_gaps();
         assert_eq!(stream.next().await, Some(Err(Lagged { skipped: 3 })));
         subscribers.skip_to(9);
-        subscribers.publish(10, &command);
+        subscribers.publish(10, 10, &command);
         subscribers.close();
         let rest = [stream.next().await, stream.next().await, stream.next().await];
         assert_eq!(rest, [Some(Err(Lagged { skipped: 4 })), entry(10), None]);

@@ -23,7 +23,7 @@ use status::{Reporter, Status};
 use crate::quorum::ProcessSet;
 use crate::runtime::codec::Format;
 use crate::runtime::env::{self, Tunable, simulated::Process};
-use crate::runtime::host::{Comparison, Members, lock};
+use crate::runtime::host::{Admission, Comparison, Members, lock};
 use crate::runtime::node;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::limits::Limits;
@@ -31,6 +31,7 @@ use crate::runtime::replica::log::engine::{Engine, View};
 use crate::runtime::replica::log::figures::Figures;
 use crate::runtime::replica::machine::application::Declared;
 use crate::runtime::replica::shared::retention::Retention;
+use crate::runtime::replica::values::numbering::{NUMBERING, Numbering};
 use crate::runtime::replica::values::upgrade::Upgrades;
 use crate::runtime::replica::versions::activation::Participant;
 use crate::runtime::replica::versions::program::{AWAITS_STATE, Program, Restrictions};
@@ -109,7 +110,9 @@ pub(crate) struct Shared {
     pub is_cluster_empty: AtomicBool,
     /// Whether the machine has answered a linearizable read since the start.
     pub has_been_current: AtomicBool,
-    /// The index of the last command that the machine has applied.
+    /// The numbering that the machine uses.
+    pub numbering: Mutex<Numbering>,
+    /// The position of the last command that the machine has applied.
     pub applied: Isolated<AtomicU64>,
     /// The index of the last command that a completed flush has stored. Only invariants read it.
     pub stored: AtomicU64,
@@ -179,6 +182,7 @@ impl Shared {
             upgrades: settings.upgrades,
             formats: program.formats.clone(),
             process: Process::current(),
+            numbering: Mutex::new(members.get(NUMBERING).unwrap_or_default()),
             members,
             counters,
             subscribers: Isolated(Subscribers::new(STREAM_BYTES.get())),
@@ -263,6 +267,8 @@ impl Shared {
             Error::Removed.to_string()
         } else if let Some(rejection) = self.members.rejection().filter(|_| view.leader.is_none()) {
             format!("{rejection} (a replica that is added later needs Options::join)")
+        } else if self.members.admission() == Admission::Uninitialized {
+            self.members.obstacle_to_admission()
         } else if !awaited.is_empty() {
             let remedy = match self.members.is_founder() {
                 true => " (if one is lost or removed, replace this replica too, or found the cluster again)",

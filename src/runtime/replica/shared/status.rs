@@ -16,7 +16,7 @@ use tokio::time::Instant;
 
 /// The status of a replica, from [`Replica::status`](super::Replica::status).
 ///
-/// The log also has entries that are not commands, so its indices are higher than those of commands. Each number is
+/// The log also has entries that are not commands, and indices of its own. Each number is
 /// also a gauge of the `metrics` facade, with the labels `cluster` and `node`: `synod_replica_term`, and so on. The
 /// role is `synod_replica_is_leader`. `synod_replica_follower_lag` and `synod_replica_last_contact_seconds` have the
 /// label `peer`.
@@ -75,6 +75,9 @@ impl Reporter {
     }
 
     pub fn report(&mut self, shared: &Shared) {
+        // The numbering is read last, since it changes before the position that needs it.
+        let applied = shared.applied.load(Relaxed);
+        let applied_index = lock(&shared.numbering).index(applied);
         let (view, figures) = (shared.view.borrow().clone(), lock(&shared.figures));
         let last = figures.last_log_index;
         let others = figures.matched.iter().filter(|(id, _)| *id != shared.id.into());
@@ -84,7 +87,7 @@ impl Reporter {
         let status = Status {
             role: if is_learner { Role::Learner } else { figures.role },
             leader: view.leader.map(usize::from),
-            applied_index: shared.applied.load(Relaxed),
+            applied_index,
             version,
             oldest_needed_version: version.min(shared.journal_version.load(Relaxed)),
             encoding: shared.members.is_admitted().then(|| shared.members.encoding()),

@@ -19,6 +19,7 @@ use crate::runtime::replica::storage::recorded_digest::{RecordedDigest, ReplayDi
 use crate::runtime::replica::storage::state_file::Medium;
 use crate::runtime::replica::storage::{DIGEST, INITIAL, RECORD, STATE};
 use crate::runtime::replica::values::encoding::{self, Unencodable};
+use crate::runtime::replica::values::numbering::NUMBERING;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::tagged::Tagged;
 use crate::runtime::replica::values::upgrade::Upgrades;
@@ -157,6 +158,7 @@ impl<'s, A: Application> Start<'s, A> {
             program.seed = recorded.seed;
             program.succeed(recorded, members.ids().into_iter().filter(|id| *id != members.id()));
         }
+        machine.renumber(members.get(NUMBERING).unwrap_or_default());
         let state = Medium(site.directory.join(STATE));
         let initial = Medium(site.directory.join(INITIAL));
         Ok(Start { machine, options, site, members, program, recorded, state, initial })
@@ -191,6 +193,8 @@ impl<'s, A: Application> Start<'s, A> {
     fn recover<E: Consensus>(&mut self, directory: &Path) -> Result<DurableOf<StandIn>, Error> {
         self.discard_earlier_attempt()?;
         let survivor = seed::read_survivor::<E>(directory, self.site, A::IS_ON_DISK)?;
+        self.members.set(NUMBERING, &survivor.machine.numbering);
+        self.machine.renumber(survivor.machine.numbering.clone());
         self.load(survivor.program.clone(), || survivor.machine.application_commands())?;
         self.program.seed = Some(self.members.store().get().into());
         Ok(survivor.recover(self.machine.applied().map_err(Error::machine)?, self.members))

@@ -48,8 +48,8 @@ impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
     /// creates its directory, listens at its address, and recovers the state from its snapshot and log. The call does
     /// not wait for a leader. The machine runs on a dedicated thread. Its `weight` and `size` are ignored.
     ///
-    /// A new cluster starts once *all* of its replicas were opened; from then on a majority is enough. See
-    /// [the host](crate::runtime::host).
+    /// A new cluster starts once *all* of its replicas were opened; from then on a majority is enough. Unless all
+    /// addresses are loopback, it also needs [`init`](crate::runtime::init) on the directory of one of them.
     ///
     /// # Errors
     ///
@@ -80,7 +80,7 @@ impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
     where
         M: DiskStateMachine<Command = C, Output = O>,
     {
-        start(OnDisk(machine), options).await
+        start(OnDisk::new(machine), options).await
     }
 }
 
@@ -186,6 +186,7 @@ async fn start_on<E: Consensus, A: Application>(
     site.restarts_founding = options.replaces_lost;
     site.succession = options.succession;
     site.extension = Some(&Exchanges);
+    site.locate(&tcp).await;
     let place = Arc::new((options, site));
     let (options, site) = &*place;
     let (machine, ()) =

@@ -134,33 +134,14 @@ impl Options {
     /// start. A directory that has data is never discarded.
     ///
     /// The founding therefore recovers from a lost directory too, unless half of the founders or more lose theirs just
-    /// as all have connected. If all founders lose their directories together, they found an empty cluster;
-    /// [`never_found`](Self::never_found) prevents that.
+    /// as all have connected. If all founders lose their directories, they wait for
+    /// [`init`](crate::runtime::init).
     ///
     /// A replacement has another ID than its position among the addresses. Find it with
     /// [`members`](super::Replica::members). Once all 64 IDs were used, the cluster assigns the one that was removed
     /// longest ago.
     pub fn replace_if_wiped(self) -> Self {
         Options { replaces_lost: true, ..self }
-    }
-
-    /// Declares the first start of a founder. The cluster starts as soon as all founders have connected.
-    ///
-    /// Use it if an operator replaces lost replicas by hand, instead of [`replace_if_wiped`](Self::replace_if_wiped).
-    /// If an option was wrong at the first start, open the same directory again with the right value.
-    pub fn found(mut self) -> Self {
-        self.config.found = Some(true);
-        self
-    }
-
-    /// Declares that the cluster exists. A founder with an empty directory then fails with [`Error::LostState`], even
-    /// if no peer can reach it. Use it in production for every start after the first.
-    ///
-    /// With [`replace_if_wiped`](Self::replace_if_wiped), such a founder joins the running cluster instead. If it finds
-    /// none, it fails with [`Error::Unavailable`].
-    pub fn never_found(mut self) -> Self {
-        self.config.found = Some(false);
-        self
     }
 
     /// Sets how long a call waits while the replica makes no progress. The default is 10 s.
@@ -248,15 +229,18 @@ impl Options {
 
     /// Founds a new cluster with the state in a [backup](super::Replica::backup). Every founder must restore the same
     /// file into a new directory; a machine on disk must be empty. The replicas of the old cluster must be stopped.
+    /// Like any founding, it needs [`init`](crate::runtime::init) on one directory, unless all addresses are loopback.
     ///
-    /// The cluster has a new identity, members and sessions, and command indices continue from the backup's. Later
-    /// starts ignore this setting, even if the file has changed, but fail if the directory was never restored.
+    /// The cluster has a new identity, members and sessions, and its [indices](super::Context::index) continue from the
+    /// date. Later starts ignore this setting, even if the file has changed, but fail if the directory was never
+    /// restored.
     pub fn restore(self, backup: impl Into<PathBuf>) -> Self {
         Options { seed: Some(Seed::Backup(backup.into())), ..self }
     }
 
     /// Founds a new cluster of one replica from the directory of a stopped `survivor`, after the majority of a cluster
-    /// is permanently lost. That directory is only read. A machine on disk must be the survivor's.
+    /// is permanently lost. That directory is only read. A machine on disk must be the survivor's. Unless the
+    /// address is loopback, the new directory needs [`init`](crate::runtime::init).
     ///
     /// **Commands that were acknowledged without the survivor are lost**, and commands in its log that were never
     /// acknowledged are applied. [`Replica::recovery`](super::Replica::recovery) reports where that log ends. To grow

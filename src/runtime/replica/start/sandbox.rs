@@ -4,14 +4,18 @@ use super::options::Options;
 use crate::quorum::ProcessSet;
 use crate::runtime::env::simulated::{Process, World, disk};
 use crate::runtime::env::{BoxFuture, lock};
+use crate::runtime::host::PERMIT;
 use crate::runtime::replica::calls::handle::Replica;
 use crate::runtime::replica::error::Error;
 use std::collections::BTreeSet;
 use std::fmt;
 use std::panic::AssertUnwindSafe;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
+
+/// The name of the data directory on each machine.
+const DATA: &str = "data";
 
 /// Up to 64 simulated machines, for testing an application under the partitions and crashes that the test chooses.
 /// `runtime::scenario` chooses them at random instead.
@@ -53,9 +57,20 @@ pub struct Sandbox {
 }
 
 impl Sandbox {
-    /// Creates the machines of a cluster with this number of founders.
+    /// Creates the machines of a cluster with this number of founders. Machine 0 is [initialized](Self::init).
     pub fn new(replicas: usize) -> Self {
-        Sandbox { replicas, world: Arc::new(AssertUnwindSafe(World::scripted())) }
+        let sandbox = Sandbox { replicas, world: Arc::new(AssertUnwindSafe(World::scripted())) };
+        sandbox.init(0);
+        sandbox
+    }
+
+    /// Permits one founding in the [directory](Self::directory) of machine `id`, as [`init`](crate::runtime::init)
+    /// does. The machines are not on loopback, so a second cluster or a restore needs that.
+    pub fn init(&self, id: usize) {
+        let mut disk = lock(&self.world.disk);
+        disk.mount(id);
+        disk.put(id, Path::new(DATA), None);
+        disk.put(id, &Path::new(DATA).join(PERMIT), Some(Default::default()));
     }
 
     /// Returns the options of replica `id`, which can be adjusted as usual. They treat the cluster as already founded,
@@ -76,7 +91,7 @@ impl Sandbox {
     /// Returns a data directory on the simulated disk of machine `id`. Paths outside the sandbox are real files.
     pub fn directory(&self, id: usize) -> PathBuf {
         lock(&self.world.disk).mount(id);
-        disk::volume(id).join("data")
+        disk::volume(id).join(DATA)
     }
 
     /// Runs a future on machine `id`. A replica, CRDT, Dynamo node or plain node that it opens uses the simulated

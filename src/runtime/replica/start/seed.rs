@@ -17,6 +17,7 @@ use crate::runtime::replica::machine::application::{self, Application};
 use crate::runtime::replica::members::roster::Roster;
 use crate::runtime::replica::storage::state_file::{Header, Medium, open_backup};
 use crate::runtime::replica::storage::{DIGEST, INITIAL, RECORD, STATE};
+use crate::runtime::replica::values::numbering::{NUMBERING, Numbering};
 use crate::runtime::replica::versions::program::{PROGRAM, Program};
 use crate::runtime::store::disk::{Changes, owner_of};
 use crate::runtime::store::{Disk, Owner};
@@ -51,8 +52,8 @@ impl fmt::Display for Recovery {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
-            "recovered {} commands from one replica; commands that were acknowledged without it are lost, and the last \
-             recovered ones may never have been acknowledged",
+            "recovered the commands up to index {} from one replica; commands that were acknowledged without it are \
+             lost, and the last recovered ones may never have been acknowledged",
             self.index
         )
     }
@@ -97,6 +98,7 @@ pub(crate) fn restore<A: Application>(
         program.format_in_effect = (tag.version < program.version()).then_some(backup.types);
         let mut stand_in = StandIn::new(A::IS_ON_DISK, options.founders);
         stand_in.index = index;
+        stand_in.must_jump = true;
         stand_in.time = backup.time.unwrap_or(0);
         Ok(first_log(&stand_in, options.founders, backup.log_index))
     };
@@ -121,7 +123,11 @@ pub(crate) fn read_survivor<E: Consensus>(survivor: &Path, site: &Site, is_on_di
             Medium(survivor.join(name)).copy_to(&site.directory.join(name))?;
         }
         let durable = E::durable(&saved);
-        let machine = apply_all(durable, StandIn::new(is_on_disk, record.founders()));
+        let mut machine = apply_all(durable, StandIn::new(is_on_disk, record.founders()));
+        // A machine that has fetched a snapshot may know a jump that the log lacks.
+        if let Some(numbering) = record.get::<Numbering>(NUMBERING).filter(|it| it.extends(&machine.numbering)) {
+            machine.numbering = numbering;
+        }
         Ok(Survivor { program: record.get(PROGRAM), machine, last: durable.log.last() })
     };
     recover().map_err(|error| Error::Invalid(format!("cannot recover from {}: {error}", survivor.display())))
@@ -134,7 +140,8 @@ impl Survivor {
         (self.machine.index, self.machine.roster) = (self.machine.index.max(applied), Arc::new(Roster::new(1)));
         self.machine.generations = Arc::default();
         self.machine.versions = self.machine.versions.without_reports().into();
-        let recovery = Recovery { term: self.last.term, index: self.machine.index };
+        self.machine.must_jump = true;
+        let recovery = Recovery { term: self.last.term, index: self.machine.numbering.index(self.machine.index) };
         tracing::warn!("{recovery}");
         members.set(RECOVERY, recovery);
         first_log(&self.machine, 1, self.last.index)

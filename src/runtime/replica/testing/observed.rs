@@ -3,7 +3,7 @@
 use crate::bytes::Bytes;
 use crate::consensus::replicated_log::StateMachine;
 use crate::runtime::codec::{Digest, Encoding, Format, Specimen};
-use crate::runtime::env::{BoxFuture, fs};
+use crate::runtime::env::{BoxFuture, fs, lock};
 use crate::runtime::replica::applier::outputs::KEPT_OUTPUTS;
 use crate::runtime::replica::calls::handle::Replica;
 use crate::runtime::replica::error::{Error, MachineError};
@@ -23,6 +23,7 @@ use crate::runtime::replica::storage::state_file::{Header, Medium};
 use crate::runtime::replica::values::command_type::CommandType;
 use crate::runtime::replica::values::encoding::{self, Chunks, OwnedChunks, Parts};
 use crate::runtime::replica::values::envelope::Envelope;
+use crate::runtime::replica::values::numbering::Numbering;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
@@ -107,7 +108,7 @@ where
 }
 
 pub fn on_disk<M: DiskStateMachine>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener {
-    opener::<M::Command, _>(move |_| OnDisk(new()))
+    opener::<M::Command, _>(move |_| OnDisk::new(new()))
 }
 
 fn journaled<S: State>(mut initial: S, observer: &Observer) -> Journaled<Numbered<S>> {
@@ -123,6 +124,12 @@ pub fn encode<C: Serialize + DeserializeOwned>(command: &C, encoding: Encoding) 
 
 pub fn version(replica: &Replica<Command, Output>) -> u32 {
     replica.shared.upgrades.version()
+}
+
+/// Returns the index of the command that comes `count` commands after the one with this index.
+pub fn index_after(replica: &Replica<Command, Output>, index: u64, count: u64) -> u64 {
+    let numbering = lock(&replica.shared.numbering);
+    numbering.index(numbering.position(index).expect("the replica has shown this index") + count)
 }
 
 pub fn has_keys(replica: &Replica<Command, Output>) -> bool {
@@ -190,10 +197,11 @@ impl<A: Application> Observed<A> {
     }
 
     fn output(&self, needs_state: bool) -> Result<Output, MachineError> {
-        let index = self.machine.applied()?;
+        let position = self.machine.applied()?;
+        let index = self.numbering().index(position);
         // A power of two, so that replicas choose common indices even if their last sizes differ.
         let period = (self.state_bytes.get() / DIGESTED_BYTES).next_power_of_two().min(MAX_PERIOD);
-        let state = (needs_state || index.is_multiple_of(period)).then(|| self.state_digest()).transpose()?;
+        let state = (needs_state || position.is_multiple_of(period)).then(|| self.state_digest()).transpose()?;
         let version = self.upgrades.version();
         let lineage = (version, self.machine.journal().filter(|it| it.version < version).map(|it| it.base));
         Ok(Output { index, state, lineage, ..Output::default() })
@@ -297,6 +305,14 @@ impl<A: Application> Application for Observed<A> {
         self.machine.specimen()
     }
 
+    fn numbering(&self) -> &Numbering {
+        self.machine.numbering()
+    }
+
+    fn renumber(&mut self, numbering: Numbering) {
+        self.machine.renumber(numbering);
+    }
+
     fn applied(&self) -> Result<u64, MachineError> {
         self.machine.applied()
     }
@@ -323,7 +339,7 @@ impl<A: Application> Application for Observed<A> {
         self.machine.flush()?;
         if A::IS_ON_DISK {
             let version = if self.upgrades.converts_parts_of(0) { self.upgrades.version() } else { 0 };
-            let header = Header::new(version, self.machine.applied()?, None);
+            let header = Header::new(version, self.numbering().index(self.machine.applied()?), None);
             Medium(self.observer.file.clone()).replace(&header, &mut self.machine.snapshot(CHUNK, Encoding::Cbor)?)?;
         }
         Ok(())

@@ -8,6 +8,7 @@ pub mod command_type;
 pub mod encoding;
 pub mod envelope;
 pub mod lock;
+pub mod numbering;
 pub mod tag;
 pub mod tagged;
 pub mod upgrade;

@@ -37,7 +37,8 @@ pub(super) struct Deployment {
     pub engine: Engine,
     pub founders: usize,
     log_bytes: u64,
-    style: Style,
+    /// Whether the options say `replace_if_wiped`, where that is possible.
+    replaces_wiped: bool,
     pub origin: Origin,
     /// The highest index that each member has acknowledged.
     acknowledged: Mutex<BTreeMap<usize, u64>>,
@@ -45,18 +46,6 @@ pub(super) struct Deployment {
     backup: Mutex<Option<(PathBuf, u64)>>,
     /// The replica that has reported itself as the leader of each term.
     leaders: Mutex<BTreeMap<u64, usize>>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq)]
-enum Style {
-    /// The options do not say whether a start is the first.
-    Default,
-    /// The options say `found`, and later `never_found`.
-    Declared,
-    /// The options say `found`, and the operator forgets to change that.
-    AlwaysFound,
-    /// The options say `replace_if_wiped`, and never change.
-    Orchestrated,
 }
 
 pub(super) enum Origin {
@@ -68,19 +57,11 @@ pub(super) enum Origin {
 impl Deployment {
     pub fn new(run: &Run, founders: usize) -> Self {
         let engine = if run.one_in(5) { Engine::MultiPaxos } else { Engine::Raft };
-        let styles = [
-            Style::Default,
-            Style::Declared,
-            Style::Declared,
-            Style::AlwaysFound,
-            Style::Orchestrated,
-            Style::Orchestrated,
-        ];
         Deployment {
             engine,
             founders,
             log_bytes: [4 << 10, 4 << 10, 16 << 10, 64 << 10, 1 << 20, 16 << 20][run.world.below(6)],
-            style: styles[run.world.below(styles.len())],
+            replaces_wiped: run.one_in(3),
             origin: Origin::Empty,
             acknowledged: Mutex::default(),
             backup: Mutex::default(),
@@ -101,16 +82,7 @@ impl Deployment {
     }
 
     pub fn is_orchestrated(&self) -> bool {
-        self.style == Style::Orchestrated && self.founders > 1 && self.engine == Engine::Raft
-    }
-
-    pub fn found(&self, is_first_start: bool) -> Option<bool> {
-        match self.style {
-            Style::Default => None,
-            Style::Orchestrated if self.is_orchestrated() => None,
-            Style::Declared | Style::Orchestrated => Some(is_first_start),
-            Style::AlwaysFound => Some(true),
-        }
+        self.replaces_wiped && self.founders > 1 && self.engine == Engine::Raft
     }
 
     /// Returns the highest index that a member has acknowledged.
@@ -152,13 +124,9 @@ impl<S: OnReplicas> Cluster<S> {
         *highest = index.max(*highest);
     }
 
-    /// Without `never_found`, founders that have all lost their volumes found a second cluster.
+    /// Under an orchestrator, a member that is being removed would return from an empty volume.
     pub fn tolerates_loss_of(&self, id: usize) -> bool {
-        let deployment = self.service.deployment();
-        let witnesses = self.those(|member| member.is_intact() && member.mistake.is_none());
-        let has_witness = witnesses.iter().any(|other| *other != id && *other < deployment.founders);
-        let would_return = deployment.is_orchestrated() && !self.member(id, |member| member.is_wanted);
-        (has_witness || deployment.found(false) == Some(false)) && !would_return
+        !self.service.is_orchestrated() || self.member(id, |member| member.is_wanted)
     }
 
     /// Checks the status of a replica until it stops.
@@ -205,12 +173,7 @@ impl<S: OnReplicas> Cluster<S> {
 
 impl fmt::Display for Deployment {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let option = match self.found(false) {
-            None if self.is_orchestrated() => ", replace_if_wiped",
-            None => "",
-            Some(false) => ", never_found",
-            Some(true) => ", found",
-        };
+        let option = if self.is_orchestrated() { ", replace_if_wiped" } else { "" };
         let origin = match self.origin {
             Origin::Empty => "",
             Origin::Backup(_) => " from a backup",

@@ -109,10 +109,6 @@ impl Service for Holders {
         self.deployment.engine == Engine::Raft
     }
 
-    fn found(&self, is_first_start: bool) -> Option<bool> {
-        self.deployment.found(is_first_start)
-    }
-
     fn is_orchestrated(&self) -> bool {
         self.deployment.is_orchestrated()
     }

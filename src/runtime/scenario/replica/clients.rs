@@ -135,7 +135,7 @@ impl Cluster<Replicas> {
                     self.run.check(lock(&self.service.ledger).check_entry(entry.index, entry.command.0));
                     Some(entry.index)
                 }
-                Err(lagged) => last.map(|last| last + lagged.skipped),
+                Err(lagged) => last.map(|last| observed::index_after(replica, last, lagged.skipped)),
             };
             lock(&self.service.streamed).extend(last.map(|last| (id, last)));
             if self.run.one_in(100) {

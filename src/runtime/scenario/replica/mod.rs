@@ -24,7 +24,7 @@ use ledger::Ledger;
 use sessions::Client;
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -64,9 +64,6 @@ pub(super) struct Replicas {
     uses_envelopes: bool,
     /// The numbers of the requests with a key that may be retried.
     keyed_requests: Mutex<Vec<u64>>,
-    /// The highest ID of a session of this cluster, and of the clusters whose data it has taken over.
-    last_session: AtomicU64,
-    inherited_session: u64,
     /// The index that the stream of applied commands has reached on each running member.
     streamed: Mutex<BTreeMap<usize, u64>>,
 }
@@ -94,8 +91,6 @@ impl Replicas {
             clients: Mutex::default(),
             uses_envelopes: false,
             keyed_requests: Mutex::default(),
-            last_session: 0.into(),
-            inherited_session: 0,
             streamed: Mutex::default(),
         }
     }
@@ -202,10 +197,6 @@ impl Service for Replicas {
         self.deployment.engine == Engine::Raft
     }
 
-    fn found(&self, is_first_start: bool) -> Option<bool> {
-        self.deployment.found(is_first_start)
-    }
-
     fn is_orchestrated(&self) -> bool {
         self.deployment.is_orchestrated()
     }
@@ -231,20 +222,16 @@ impl Service for Replicas {
         let service = &cluster.service;
         let successor = cluster.plan_successor();
         let may_have_more = matches!(successor.deployment.origin, Origin::Survivor(_));
-        let (ledger, inherited_session) = match successor.deployment.origin {
-            Origin::Empty => (Ledger::default(), 0),
-            _ => (lock(&service.ledger).fork(successor.index, may_have_more), service.last_session.load(Relaxed)),
+        let ledger = match successor.deployment.origin {
+            Origin::Empty => Ledger::default(),
+            _ => lock(&service.ledger).fork(successor.index, may_have_more),
         };
-        // An empty cluster is another service, which those clients would not call.
-        let mut clients = std::mem::take(&mut *lock(&service.clients));
-        clients.retain(|_| inherited_session > 0);
+        let clients = std::mem::take(&mut *lock(&service.clients));
         Some(Replicas {
             starts_upgraded: service.starts_upgraded || !cluster.those(|member| member.was_upgraded).is_empty(),
             clients: Mutex::new(clients),
             uses_envelopes: service.uses_envelopes,
             keyed_requests: Mutex::new(lock(&service.keyed_requests).clone()),
-            last_session: inherited_session.into(),
-            inherited_session,
             ..Self::of(service.releases.clone(), successor.deployment, ledger)
         })
     }

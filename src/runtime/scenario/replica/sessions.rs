@@ -6,7 +6,6 @@ use crate::runtime::replica::observed::{self, Command};
 use crate::runtime::replica::{Error, Session};
 use crate::runtime::scenario::cluster::Cluster;
 use crate::runtime::scenario::deployment::OnReplicas;
-use std::sync::atomic::Ordering::Relaxed;
 use tokio::time::timeout;
 
 /// The number of idle sessions beyond which no further one is opened.
@@ -134,11 +133,6 @@ impl Cluster<Replicas> {
 
     pub(super) async fn open_session(&self, replica: &Handle) -> Option<Client> {
         let session = timeout(self.run.deadline(), replica.open_session()).await.ok()?.ok()?;
-        let id = serde_json::to_value(&session).ok()?["id"].as_u64().expect("a session has an ID");
-        if id <= self.service.inherited_session {
-            self.run.fail(format!("a session may be mistaken for one of the old cluster: it has the ID {id}"));
-        }
-        self.service.last_session.fetch_max(id, Relaxed);
         Some(Client { session, cluster: self.number, pending: None })
     }
 

@@ -137,8 +137,10 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
         3
     }
 
+    /// Until the others have joined, the founder's volume is the whole cluster.
     fn tolerates_loss(cluster: &Cluster<Self>, _: usize) -> bool {
-        cluster.those(|member| member.losses > 0 || !member.is_intact()).is_empty()
+        let is_founded = (0..cluster.service.founders()).all(|id| cluster.has_founded(id));
+        is_founded && cluster.those(|member| member.losses > 0 || !member.is_intact()).is_empty()
     }
 
     fn unrelated(&self) -> Self {

@@ -82,6 +82,9 @@ pub(in crate::runtime) use directory::{Draft, replace_file, sync_parent};
 // Public for the key-value server alone.
 #[doc(hidden)]
 pub use directory::sync_directory;
+// Public for the key-value server alone.
+#[doc(hidden)]
+pub use crate::runtime::env::private::create_directory;
 pub use error::{Error, Fault};
 pub(in crate::runtime) use form::CborChanges;
 pub use form::{Changes, Form, Whole};

@@ -51,7 +51,6 @@ pub struct Cluster {
     pub(super) clients: Vec<Address>,
     pub(super) capacity: u64,
     pub(super) scrub_rate: u64,
-    pub(super) found: Option<bool>,
     pub(super) transport: tcp::Settings,
 }
 
@@ -61,18 +60,7 @@ impl Cluster {
         let (masters, shadows, chunk_servers, clients) = Default::default();
         let (name, capacity, scrub_rate) = (name.into(), u64::MAX, 4 << 20);
         let transport = tcp::Settings::default();
-        Cluster {
-            name,
-            settings,
-            masters,
-            shadows,
-            chunk_servers,
-            clients,
-            capacity,
-            scrub_rate,
-            found: None,
-            transport,
-        }
+        Cluster { name, settings, masters, shadows, chunk_servers, clients, capacity, scrub_rate, transport }
     }
 
     /// Sets the replicas of the master. It works while a majority of them is up.
@@ -105,12 +93,6 @@ impl Cluster {
     /// finds damage only when a replica is read.
     pub fn scrub_rate(self, bytes_per_second: u64) -> Self {
         Cluster { scrub_rate: bytes_per_second, ..self }
-    }
-
-    /// Declares whether this is the first start of a master or shadow, like
-    /// [`Config::found`](crate::runtime::Config::found).
-    pub fn found(self, is_first_start: bool) -> Self {
-        Cluster { found: Some(is_first_start), ..self }
     }
 
     /// Sets the file with the [secret](tcp::Settings::secret_file) that all nodes share, for mutual TLS on both ports.

@@ -36,6 +36,7 @@ pub use frame::{RECORD_HEADER_BYTES, RecordId};
 pub use records::{Record, Records};
 pub use server::Server;
 pub use start::Endpoint;
+pub(in crate::runtime) use start::NODE;
 
 use crate::event::Module;
 use crate::replication::gfs;

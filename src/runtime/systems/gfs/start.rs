@@ -9,7 +9,7 @@ use crate::replication::group::{Group, Layout, Storage};
 use crate::runtime::clock::ClockSource;
 use crate::runtime::env::net::TcpListener;
 use crate::runtime::env::private;
-use crate::runtime::host::Remedy;
+use crate::runtime::host::{PERMIT, Remedy};
 use crate::runtime::node::hosting::{Exporter, Site};
 use crate::runtime::node::{Config, Node};
 use crate::runtime::store::disk::{Changes, sync_parent};
@@ -19,6 +19,9 @@ use crate::stack::{Either, Role};
 use stateright::actor::Actor;
 use std::path::Path;
 use std::{fs, io};
+
+/// The name of the node's own directory within that of a server or a client.
+pub(in crate::runtime) const NODE: &str = "node";
 
 /// For a master or a shadow.
 const REMEDY: Remedy = Remedy("start it on a replacement that the leading master writes with export_replica");
@@ -56,7 +59,8 @@ impl Cluster {
     /// Starts a master, a shadow or a chunk server with its data in `directory`, which is created at the first start.
     /// Without an `endpoint`, it binds the node's addresses. The clock bounds the leases.
     ///
-    /// A new cluster serves requests once all of its masters have connected to one another. A chunk server that has
+    /// A new cluster serves requests once all of its masters have connected to one another. Unless all addresses are
+    /// loopback, it also needs [`init`](crate::runtime::init) on the directory of one master. A chunk server that has
     /// lost its directory starts empty, and gets new replicas.
     ///
     /// # Errors
@@ -100,7 +104,7 @@ impl Cluster {
         };
         self.permit(node, &endpoint).await?;
         private::create_directory(directory).map_err(at(directory))?;
-        let (storage, draft) = (directory.join("node"), directory.join("node.new"));
+        let (storage, draft) = (directory.join(NODE), directory.join("node.new"));
         if node >= self.group() && !storage.exists() {
             _ = fs::remove_dir_all(&draft);
             self.create_storage(node, &draft)?;
@@ -130,7 +134,7 @@ impl Cluster {
         let directory = directory.as_ref();
         self.owner(node)?;
         private::create_directory(directory).map_err(at(directory))?;
-        self.create_storage(node, &directory.join("node"))
+        self.create_storage(node, &directory.join(NODE))
     }
 
     #[inline]
@@ -217,16 +221,22 @@ impl Cluster {
         (directory, may_create): (&Path, bool),
         observer: impl FnMut(&NodeState) + Send + 'static,
     ) -> Result<NodeHandle, Error> {
-        let (owner, directory) = (self.owner(node)?, directory.join("node"));
+        let owner = self.owner(node)?;
+        let permit = std::path::absolute(directory.join(PERMIT)).map_err(at(directory))?;
+        let directory = directory.join(NODE);
         let others = self.chunk_servers.len() + self.clients.len();
         let layout = Layout::new().group_with_learners(self.masters.len(), self.shadows.len()).singles(others);
         // The handshake of Synod 0.1.1 has the default cluster name, so the hosts compare the real one.
         let config = Config::new(node, self.addresses().map(Address::control));
-        let config = Config { found: self.found, transport: self.transport.clone(), ..config };
+        let config = Config { transport: self.transport.clone(), ..config };
         let builder = Node::builder(Group::raft(role, &layout, node.into())).config(config).observe_state(observer);
         let builder = builder.cluster_label(owner.cluster.clone()).remedy(REMEDY);
         if may_create {
-            let found = |site: &mut Site| (site.founders, site.owner.cluster) = (self.masters.len(), owner.cluster);
+            let found = |site: &mut Site| {
+                site.founders = self.masters.len();
+                site.owner.cluster = owner.cluster;
+                site.permit = permit;
+            };
             return Ok(builder.open_with::<Changes>(directory, owner.algorithm, Some(control), found).await?);
         }
         let store = Store::open(Site::existing_storage_in(&directory), &owner)?;

@@ -48,6 +48,8 @@ async fn keep_connected<W: DeserializeOwned + Send>(shared: &Shared<W>, peer: &P
     let mut failures = 0;
     // The smaller id dials first.
     let mut pauses = !leads;
+    let mut news = shared.host().map(|host| host.news());
+    let mut is_premature = false;
     while !shared.is_refused() {
         if !leads && *peer.common.borrow() > 0 {
             peer.has_common(false).await;
@@ -60,8 +62,10 @@ async fn keep_connected<W: DeserializeOwned + Send>(shared: &Shared<W>, peer: &P
                 // The peer has restarted, so it is reachable.
                 _ = latest.changed(), if leads => backoff.reset(),
                 _ = address.changed() => backoff.reset(),
+                Some(()) = async { news.as_mut()?.changed().await.ok() }, if is_premature => backoff.reset(),
             }
         }
+        is_premature = false;
         let target = address.borrow_and_update().clone();
         pauses = tokio::select! {
             biased;
@@ -85,6 +89,10 @@ async fn keep_connected<W: DeserializeOwned + Send>(shared: &Shared<W>, peer: &P
                         backoff.reset();
                     }
                     stays
+                }
+                Err(Failure::Premature) => {
+                    is_premature = true;
+                    true
                 }
                 Err(failure) => {
                     failures += 1;
@@ -131,6 +139,8 @@ async fn connect<W>(shared: &Shared<W>, peer: &Peer, target: &str) -> Result<Con
         match timeout(handshake_timeout, greet(shared, peer, address)).await.map_err(late).and_then(|answered| answered)
         {
             Ok(connection) => return Ok(connection),
+            // The peer has responded, and the failure at another of its addresses must not hide that.
+            Err(Failure::Premature) => return Err(Failure::Premature),
             Err(failure) => last = failure,
         }
     }

@@ -43,6 +43,8 @@ pub enum Failure {
     Connected,
     /// The dialed address belongs to `node`, not to the expected peer.
     Mistaken { node: u64 },
+    /// One of the nodes is new, and the other cannot invite it into a cluster yet.
+    Premature,
 }
 
 impl From<io::Error> for Failure {
@@ -58,6 +60,7 @@ impl std::fmt::Display for Failure {
             Failure::Refused(why) => write!(f, "this node rejected the peer: {why}"),
             Failure::RefusedByPeer(why) => write!(f, "the peer rejected this node: {why}"),
             Failure::Mistaken { node } => write!(f, "the address belongs to node {node}"),
+            Failure::Premature => f.write_str("neither node can invite the other into a cluster yet"),
             Failure::Connected => f.write_str("the peer has already connected to this node"),
         }
     }
@@ -176,7 +179,7 @@ pub(super) async fn answer<S: AsyncWrite + Unpin>(stream: &mut S, answer: Answer
 /// Sends the reason for a rejection, unless the client does not speak the protocol, and shuts the stream down.
 pub(super) async fn refuse<S: AsyncWrite + Unpin>(stream: &mut S, failure: &Failure) -> io::Result<()> {
     match failure {
-        Failure::Refused(Refusal::Garbage) | Failure::RefusedByPeer(_) | Failure::Broken(_) => {}
+        Failure::Refused(Refusal::Garbage) | Failure::RefusedByPeer(_) | Failure::Broken(_) | Failure::Premature => {}
         Failure::Refused(why) => answer(stream, Answer::Refused(*why)).await?,
         Failure::Connected => answer(stream, Answer::Connected).await?,
         Failure::Mistaken { node } => answer(stream, Answer::Mistaken { node: *node }).await?,

@@ -19,13 +19,33 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 /// The maximum size of an introduction, in bytes.
 const LIMIT: usize = 1 << 20;
 
+/// What a host makes of an introduction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::runtime) enum Reception {
+    Accepted,
+    /// One of the nodes is new, and the other cannot invite it yet. Both sides see that, and neither reports it.
+    Premature,
+    /// The node belongs to another cluster.
+    Rejected,
+}
+
+impl Reception {
+    pub(super) fn into_result(self) -> Result<(), Failure> {
+        match self {
+            Reception::Accepted => Ok(()),
+            Reception::Premature => Err(Failure::Premature),
+            Reception::Rejected => Err(Failure::Refused(Refusal::Cluster)),
+        }
+    }
+}
+
 /// The host's side of introductions. No method may block.
 pub(in crate::runtime) trait Introductions: Debug + Send + Sync + 'static {
     /// Returns this node's introduction to `peer`.
     fn introduce(&self, peer: Id) -> Vec<u8>;
 
-    /// Returns whether the node with this introduction belongs to the cluster.
-    fn accepts(&self, peer: Id, introduction: &[u8]) -> bool;
+    /// Returns whether this node connects to the one with this introduction.
+    fn receive(&self, peer: Id, introduction: &[u8]) -> Reception;
 
     /// Returns whether `peer` may be a node without a host. Otherwise its release is too old to send an introduction.
     fn accepts_without_introduction(&self, peer: Id) -> bool;
@@ -39,7 +59,7 @@ pub(in crate::runtime) trait Introductions: Debug + Send + Sync + 'static {
     /// Returns whether this node needs the views of its peers even while it is connected to them.
     fn needs_gossip(&self) -> bool;
 
-    /// Returns a channel that reports news for which such an exchange should not wait.
+    /// Returns a channel that reports news for which neither such an exchange nor a premature peer should wait.
     fn news(&self) -> tokio::sync::watch::Receiver<()>;
 
     /// Returns whether new storage of `peer` may still take the place of the recorded one.
@@ -79,7 +99,7 @@ where
 {
     let theirs = receive(stream, LIMIT).await?;
     send(stream, &host.introduce(peer)).await?;
-    host.accepts(peer, &theirs).then(|| host.reached(peer)).ok_or(Failure::Refused(Refusal::Cluster))
+    host.receive(peer, &theirs).into_result().map(|()| host.reached(peer))
 }
 
 /// On the accepting side: takes the offer, and returns the caller's introduction.

@@ -7,7 +7,7 @@ use super::half_open::HalfOpen;
 use super::handshake::{self, Failure};
 use super::peers::{Peer, Shared};
 use super::wire::{Answer, Greeting, Incarnation, Opening};
-use super::{StoreNumber, introduction, join};
+use super::{Reception, StoreNumber, introduction, join};
 use crate::runtime::env::net::{TcpListener, TcpStream};
 use crate::runtime::env::{self, Tunable};
 use crate::runtime::transport::counters::{Refusal, worth_telling};
@@ -228,6 +228,6 @@ async fn check_cluster<W>(
     if is_other && !is_misdialed && host.may_have_replaced(id, theirs.as_deref()) {
         known.refused_by(id);
     }
-    let is_accepted = theirs.is_none_or(|theirs| host.accepts(id, &theirs));
-    if is_accepted && !is_misdialed { Ok(()) } else { Err(Failure::Refused(Refusal::Cluster)) }
+    let reception = theirs.map_or(Reception::Accepted, |theirs| host.receive(id, &theirs));
+    if is_misdialed { Err(Failure::Refused(Refusal::Cluster)) } else { reception.into_result() }
 }

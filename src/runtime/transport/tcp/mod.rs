@@ -101,7 +101,7 @@ pub(in crate::runtime) use channel::Stream;
 pub use error::Error;
 pub use fingerprints::Fingerprints;
 pub use handshake::VERSION;
-pub(in crate::runtime) use introduction::{Introductions, JoinHandler};
+pub(in crate::runtime) use introduction::{Introductions, JoinHandler, Reception};
 pub(in crate::runtime) use protection::Protection;
 pub use settings::{Settings, TlsFiles};
 pub use storage_ids::{PeerRegistry, StoreNumber};

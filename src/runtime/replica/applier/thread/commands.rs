@@ -30,10 +30,11 @@ impl<A: Application> Thread<A> {
         let is_old = has_command && version < self.shared.upgrades.version();
         let old = is_old.then(|| self.shared.upgrades.command_in(version, tag, command)).transpose()?;
         let stored = old.as_ref().unwrap_or(&current);
-        let index = self.applied + 1;
+        let position = self.applied + 1;
+        let index = self.machine.numbering().index(position);
         let invocation = Invocation { index, version, envelope, command: current.bytes(), stored: stored.bytes() };
         let effect = self.machine.apply(invocation)?;
-        self.advance_to(index);
+        self.advance_to(position);
         self.unflushed += current.weight();
         if let Some(envelope) = envelope {
             self.unflushed += envelope.weight();
@@ -44,8 +45,8 @@ impl<A: Application> Thread<A> {
             self.publish_locks();
         }
         match effect {
-            Effect::Applied(_) => self.shared.subscribers.publish(index, &current),
-            _ => self.shared.subscribers.pass(index),
+            Effect::Applied(_) => self.shared.subscribers.publish(position, index, &current),
+            _ => self.shared.subscribers.pass(position),
         }
         if !self.senders.is_empty() {
             let wrapped = envelope.map(|envelope| Blob::from(&envelope.wrap(stored.bytes())[..]));
@@ -88,13 +89,13 @@ impl<A: Application> Thread<A> {
 
     fn reply_to(&self, effect: Effect<A::Output>) -> Reply<A::Output> {
         match effect {
-            Effect::Applied(output) => Ok((self.applied, Some(output))),
+            Effect::Applied(output) => Ok((self.applied_index(), Some(output))),
             Effect::Repeated(name) => {
                 let (index, output) = self.machine.kept_output(&name).ok_or(Error::OutputLost)?;
                 Ok((index, Some(output)))
             }
             Effect::KeysFull => Err(Error::TooManyKeys),
-            Effect::Lock => Ok((self.applied, None)),
+            Effect::Lock => Ok((self.applied_index(), None)),
         }
     }
 
@@ -105,6 +106,6 @@ impl<A: Application> Thread<A> {
             Action::ProposeOnce { session, .. } if !call.reply.is_closed() => self.outputs.get(session, index),
             _ => None,
         };
-        self.answers.add(call, Ok((index, output)));
+        self.answers.add(call, Ok((self.machine.numbering().index(index), output)));
     }
 }

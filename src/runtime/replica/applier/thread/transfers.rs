@@ -47,7 +47,7 @@ impl<A: Application> Thread<A> {
             self.senders.remove(&peer);
             let spool = Spool::new(&self.shared.directory, peer, self.shared.limits.spool());
             let source = self.source(size as usize)?;
-            self.senders.insert(peer, Sender::new(cursor, source, spool));
+            self.senders.insert(peer, Sender::new(cursor, source, self.machine.numbering().clone(), spool));
         }
         self.senders.retain(|_, sender| cursor.item != Cursor::CANCEL || !sender.serves(cursor));
         let sender = self.senders.get_mut(&peer).filter(|sender| sender.serves(cursor));
@@ -177,6 +177,8 @@ impl<A: Application> Thread<A> {
         match receiver.next(&mut self.mailbox)? {
             Item::Begin(index) => Some((index, Tag::PLAIN)),
             Item::BeginVersion(index, tag) => Some((index, tag)),
+            // The only error is that the replica stops, which the next wait reports too.
+            Item::BeginRenumbered(index, tag, numbering) => self.renumber(numbering).ok().map(|()| (index, tag)),
             _ => None,
         }
     }

@@ -3,16 +3,11 @@
 //! Tokens are consecutive numbers. Each cluster starts them at the date, in microseconds. No cluster grants a million
 //! leases in a second, so its tokens stay behind the date, and the next cluster starts above all of them.
 
+use crate::runtime::replica::values::numbering::{continue_after, micros};
 use serde::{Deserialize, Serialize};
 
 /// The largest floor. The tokens above it still fit into an `i64`.
 pub const MAX_FLOOR: u64 = 1 << 62;
-
-/// The latest date that counts, in the year 2223. It leaves 10^15 tokens below 2^53, whatever a clock shows.
-const MAX_DATE_MICROS: u64 = 8_000_000_000_000_000;
-
-/// The tokens that a cluster skips if its date is evidently wrong.
-const SKIPPED: u64 = 1 << 32;
 
 #[derive(Clone, Debug, Default, PartialEq, Hash, Serialize, Deserialize)]
 pub struct Tokens {
@@ -33,8 +28,7 @@ impl Tokens {
 
     /// Starts the tokens of a new cluster.
     pub fn begin(&mut self, date_millis: u64) {
-        let start = micros(date_millis) + self.lead;
-        self.last = if start > self.last { start } else { self.last + SKIPPED };
+        self.last = continue_after(self.last, micros(date_millis) + self.lead);
     }
 
     pub fn set_floor(&mut self, floor: u64, date_millis: u64) {
@@ -46,13 +40,10 @@ impl Tokens {
     }
 }
 
-fn micros(date_millis: u64) -> u64 {
-    date_millis.saturating_mul(1000).min(MAX_DATE_MICROS)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::runtime::replica::values::numbering::SKIPPED;
 
     const DATE: u64 = 1_800_000_000_000;
 

@@ -51,20 +51,10 @@ pub(crate) async fn resolve(options: &Options, tcp: &mut Tcp, check: Check<'_>) 
 /// Returns the options of a replica whose directory is empty.
 async fn found_or_join(options: &Options, check: Check<'_>) -> Result<Options, Error> {
     tracing::info!(directory = %options.directory.display(), "the directory is empty; looking for a running cluster");
-    let may_found = options.config.found != Some(false);
-    if options.contacts.is_some() || may_found && request(options, Request::Read).await.is_ok() {
+    if options.contacts.is_some() || request(options, Request::Read).await.is_ok() {
         return join(options, None, check).await;
     }
     let path = options.directory.display();
-    if !may_found {
-        return join(options, None, check).await.map_err(|error| match error {
-            Error::Unavailable(reason) => Error::Unavailable(format!(
-                "{reason}; {path} is empty, and with never_found a replica only joins a running cluster. If all \
-                 members have lost their data, restore a backup without that option"
-            )),
-            error => error,
-        });
-    }
     // The lost directory may have been the leader's, so that the cluster answers only after an election.
     let Some(peer) = knowing_peer(&options.config).await else { return Ok(options.clone()) };
     join(options, None, check).await.map_err(|error| match error {
