@@ -10,7 +10,7 @@ const COMPACTED: usize = 500;
 
 #[test]
 #[ignore = "needs a build of the last release"]
-fn a_cluster_of_the_last_release_is_upgraded_and_rolled_back() {
+fn a_cluster_of_the_last_release_is_upgraded_after_a_rollback() {
     let mut cluster = Cluster::new("replica", 3);
     cluster.start(&[0, 1, 2], Build::Old);
     roll(cluster, &[]);
@@ -18,7 +18,7 @@ fn a_cluster_of_the_last_release_is_upgraded_and_rolled_back() {
 
 #[test]
 #[ignore = "needs a build of the last release"]
-fn a_cluster_in_postcard_is_upgraded_and_rolled_back() {
+fn a_cluster_in_postcard_is_upgraded_after_a_rollback() {
     let mut cluster = Cluster::in_postcard("replica", "replica/postcard");
     cluster.start(&[0, 1, 2], Build::Old);
     assert_eq!(cluster.must(0, "encoding-is-cbor"), [0]);
@@ -34,14 +34,16 @@ fn roll(cluster: Cluster, initial: &[u64]) {
     trial.join(3, Build::New, 1);
     trial.replace(1, Build::New, Cluster::kill);
     trial.join(4, Build::Old, 0);
-    trial.replace(1, Build::Old, Cluster::kill);
-    trial.replace(1, Build::New, Cluster::stop);
-    trial.replace(2, Build::New, Cluster::stop);
 
-    // A rollback stays possible after all nodes have run the new build together.
-    trial.replace(0, Build::Old, Cluster::stop);
+    // A rollback is possible while one member has never run the new build.
     trial.replace(1, Build::Old, Cluster::kill);
-    trial.replace(2, Build::Old, Cluster::stop);
+    trial.replace(0, Build::Old, Cluster::stop);
+    trial.replace(0, Build::New, Cluster::kill);
+    trial.replace(1, Build::New, Cluster::stop);
+
+    // From here on, the next key starts a clock that the old build cannot decode.
+    trial.replace(2, Build::New, Cluster::stop);
+    trial.replace(0, Build::New, Cluster::kill);
     trial.finish(initial);
 }
 

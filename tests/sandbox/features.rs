@@ -91,6 +91,30 @@ async fn a_stopped_cluster_without_features_has_them_all_before_its_last_member_
     assert_eq!(two[0].status().borrow().synod_versions, [(0, own.clone()), (1, own), (2, None)].into());
 }
 
+/// A member that has announced nothing may run the previous release.
+#[tokio::test(start_paused = true)]
+async fn keys_age_by_the_date_until_the_last_member_has_the_key_clock_and_then_keep_their_time() {
+    let (cluster, replicas) = Cluster::found().await;
+    stop(&replicas).await;
+    (0..3).for_each(|id| cluster.set_features(id, None));
+    let skip_two_days = async || {
+        (0..3).for_each(|id| cluster.sandbox.set_date(id, cluster.sandbox.date(id) + Duration::from_hours(48)));
+        sleep(SETTLE).await;
+    };
+    let two = cluster.open([0, 1]).await;
+    let first = two[0].propose_with_key("key", (2, "second".into())).await.unwrap();
+    skip_two_days().await;
+    let second = two[0].propose_with_key("key", (3, "third".into())).await.unwrap();
+    assert_ne!(second, first);
+
+    let [last] = cluster.open([2]).await;
+    skip_two_days().await;
+    assert!(cluster.record(0).has_key_clock());
+    for replica in [&two[0], &two[1], &last] {
+        assert_eq!(replica.propose_with_key("key", (4, "again".into())).await.unwrap(), second);
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn what_a_later_release_has_started_is_kept_and_stops_no_node() {
     let (cluster, replicas) = Cluster::found().await;

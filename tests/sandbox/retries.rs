@@ -8,7 +8,7 @@ use synod::runtime::replica::{
     Context, DiskStateMachine, Engine, Error, MachineError, MemoryStateMachine, Options, Outcome, OutputCodec, Replica,
     Replicated, Sandbox, Upgrade,
 };
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 const SECOND: Duration = Duration::from_secs(1);
 const YEAR: Duration = Duration::from_secs(365 * 86_400);
@@ -290,12 +290,101 @@ async fn at_the_limit_new_keys_are_refused_until_old_ones_expire() {
     let error = replica.propose_with_key("c", "refused".into()).await.unwrap_err();
     assert!(matches!(error, Error::TooManyKeys) && error.outcome() == Outcome::NotApplied, "{error}");
     assert_eq!(replica.propose_with_key("a", "again".into()).await.unwrap(), job);
-    sleep(61 * SECOND).await;
+    sleep(63 * SECOND).await;
     replica.propose_with_key("c", "accepted".into()).await.unwrap();
     assert_eq!(texts(&replica).await, [&large, &large, "accepted"]);
     for key in [String::new(), "k".repeat(1025)] {
         assert!(matches!(replica.propose_with_key(key, "invalid".into()).await, Err(Error::Invalid(_))));
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_jump_of_the_date_on_a_majority_shortens_or_extends_a_retention() {
+    for (jumping, is_ahead) in [(2, true), (3, true), (2, false), (3, false)] {
+        let sandbox = Sandbox::new(3);
+        let replicas = three(|id| sandbox.options(id).key_retention(60 * SECOND)).await;
+        let job = replicas[0].propose_with_key("a", "first".into()).await.unwrap();
+        for id in 0..jumping {
+            sandbox.set_date(id, if is_ahead { sandbox.date(id) + YEAR } else { sandbox.date(id) - YEAR });
+        }
+        sleep(58 * SECOND).await;
+        let other = replicas[1].propose("other".into()).await.unwrap();
+        assert_eq!(other.time > job.time + YEAR, is_ahead);
+        assert_eq!(replicas[2].propose_with_key("a", "early".into()).await.unwrap(), job);
+        sleep(10 * SECOND).await;
+        assert_eq!(replicas[2].propose_with_key("a", "late".into()).await.unwrap().text, "late");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn aging_keys_carry_no_wrong_date_into_the_time_and_expired_ones_leave_the_log_idle() {
+    let sandbox = Sandbox::new(1);
+    let replica = open(sandbox.options(0).key_retention(10 * SECOND)).await;
+    replica.propose_with_key("a", "first".into()).await.unwrap();
+    sandbox.set_date(0, sandbox.date(0) + YEAR);
+    sleep(20 * SECOND).await;
+    sandbox.set_date(0, sandbox.date(0) - YEAR);
+    let job = replica.propose("second".into()).await.unwrap();
+    assert_just_before(job.time, sandbox.date(0));
+    sleep(60 * SECOND).await;
+    assert_eq!(replica.propose("third".into()).await.unwrap().index, job.index + 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_lasts_for_its_retention_and_then_expires_despite_frequent_faults() {
+    for fault in ["transfer", "partition", "crash of the leader", "crash of all", "shutdown of all"] {
+        let sandbox = Sandbox::new(3);
+        let options = |id| sandbox.options(id).key_retention(30 * SECOND);
+        let mut replicas = three(options).await;
+        replicas[0].ready().await.unwrap();
+        let start = Instant::now();
+        let job = replicas[0].propose_with_key("a", "first".into()).await.unwrap();
+        while !replicas[0].propose_with_key("a", "again".into()).await.is_ok_and(|output| output != job) {
+            assert!(start.elapsed() < 300 * SECOND, "the key does not expire with each {fault}");
+            sleep(SECOND).await;
+            let Some(leader) = replicas[0].leader() else { continue };
+            match fault {
+                "transfer" => _ = replicas[leader].transfer_leadership((leader + 1) % 3).await,
+                "partition" => {
+                    sandbox.partition([leader]);
+                    sleep(3 * SECOND).await;
+                    sandbox.heal();
+                }
+                "crash of the leader" => {
+                    sandbox.crash(&replicas[leader]).await;
+                    replicas[leader] = open(options(leader)).await;
+                }
+                _ => {
+                    for replica in &replicas {
+                        match fault {
+                            "crash of all" => sandbox.crash(replica).await,
+                            _ => replica.shutdown().await.unwrap(),
+                        }
+                    }
+                    replicas = three(options).await;
+                }
+            }
+        }
+        assert!(start.elapsed() >= 30 * SECOND, "each {fault} shortens the retention to {:?}", start.elapsed());
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_restored_key_has_the_rest_of_its_retention_whatever_the_date_is() {
+    let directory = tempfile::tempdir().unwrap();
+    let backup = directory.path().join("backup");
+    let old = open(Sandbox::new(1).options(0).key_retention(60 * SECOND)).await;
+    let job = old.propose_with_key("a", "first".into()).await.unwrap();
+    sleep(30 * SECOND).await;
+    old.backup(&backup).await.unwrap();
+
+    let sandbox = Sandbox::new(1);
+    sandbox.set_date(0, job.time + YEAR);
+    let new = open(sandbox.options(0).restore(&backup)).await;
+    sleep(28 * SECOND).await;
+    assert_eq!(new.propose_with_key("a", "early".into()).await.unwrap(), job);
+    sleep(10 * SECOND).await;
+    assert_eq!(new.propose_with_key("a", "late".into()).await.unwrap().text, "late");
 }
 
 #[tokio::test(start_paused = true)]

@@ -21,6 +21,9 @@ const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// because that release waits for them. A name must never change, or be used again.
 const BASELINE: [&str; 7] = ["progress", "context", "confirmation", "reuse", "reply limit", "listing", "compact parts"];
 
+/// Idempotency keys age on a [clock of their own](crate::service::idempotency), and no key displaces another.
+const KEY_CLOCK: &str = "key clock";
+
 /// The ID of a client's session names its cluster.
 const NAMED_SESSIONS: &str = "named sessions";
 
@@ -43,7 +46,7 @@ impl Announcement {
     pub fn of_this_release() -> Self {
         let started = BTreeSet::from(BASELINE.map(String::from));
         let mut features = started.clone();
-        features.insert(NAMED_SESSIONS.into());
+        features.extend([KEY_CLOCK, NAMED_SESSIONS].map(String::from));
         Announcement { version: Some(VERSION.into()), features, started, membership: 0 }
     }
 
@@ -90,6 +93,12 @@ impl Features {
 }
 
 impl Members {
+    /// Returns whether the log may have the entries that start and advance the clock of idempotency keys. Once that is
+    /// true it stays so, also across restarts.
+    pub fn has_key_clock(&self) -> bool {
+        self.live().started.contains(KEY_CLOCK)
+    }
+
     /// Returns the names of the features that have started, and that the announcement lacks.
     pub fn started_features_missing_from(&self, theirs: &Announcement) -> Vec<String> {
         self.record().features.started.difference(&theirs.features).cloned().collect()
@@ -211,6 +220,19 @@ mod tests {
         features.announced.insert(1, Announcement::of_this_release());
         features.advance(Announcement::of_this_release(), &[1, 2], 0);
         assert_eq!(features.started, Announcement::of_this_release().started);
+    }
+
+    #[test]
+    fn the_key_clock_waits_for_a_member_of_the_previous_release() {
+        let mut previous = Announcement::of_this_release();
+        previous.features.remove(KEY_CLOCK);
+        let mut features = Features::default();
+        features.announced.insert(1, Announcement::of_this_release());
+        for (last, has_started) in [(previous, false), (Announcement::of_this_release(), true)] {
+            features.announced.insert(2, last);
+            features.advance(Announcement::of_this_release(), &[1, 2], 0);
+            assert_eq!(features.started.contains(KEY_CLOCK), has_started);
+        }
     }
 
     #[test]

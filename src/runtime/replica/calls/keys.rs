@@ -6,7 +6,7 @@ use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::machine::application::Retries;
 use crate::runtime::replica::shared::call::Action;
 use crate::runtime::replica::values::encoding::Blob;
-use crate::runtime::replica::values::envelope::Request;
+use crate::runtime::replica::values::envelope::{Keyed, Request};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -24,8 +24,8 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// The machine must be in memory. A [`MemoryStateMachine`](super::MemoryStateMachine) must also declare
     /// [`OUTPUTS`](super::MemoryStateMachine::OUTPUTS).
     ///
-    /// A repeated key takes an index in the log. The machine and [`applied`](Self::applied) never see it, so their
-    /// indices have gaps.
+    /// A repeated key takes an index in the log, and so do the entries with which the leader ages the keys. The machine
+    /// and [`applied`](Self::applied) never see them, so their indices have gaps.
     ///
     /// # Errors
     ///
@@ -48,9 +48,9 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
         let retention_millis = self.shared.retention.millis();
         let mut is_submitted = false;
         loop {
-            // Even without room the request goes through the log: the key may be known, and its time expires others.
+            // Even without room the request goes through the log: the key may be known, and it frees expired ones.
             let has_room = self.shared.has_room_for_keys();
-            let request = Request::Keyed { key: key.clone(), retention_millis, has_room };
+            let request = Request::Keyed(Keyed { key: key.clone(), retention_millis, has_room });
             match self.call(Action::Propose(Command::enveloped(request, command.clone()))).await {
                 Ok((_, Some(output))) => return Ok(output),
                 // A snapshot has covered the entry. It has the output, which the next attempt returns.

@@ -5,7 +5,9 @@ use super::clocks::Now;
 use crate::runtime::env::{self, lock};
 use crate::runtime::replica::log::actor::Note;
 use crate::runtime::replica::log::clock_note::ClockNote;
+use crate::runtime::replica::machine::application::Retries;
 use crate::runtime::replica::shared::call::Action;
+use crate::runtime::replica::values::envelope::Request;
 use stateright::actor::Id;
 use tokio::time::Instant;
 
@@ -16,6 +18,8 @@ pub(super) struct Stamp {
     time: Option<u64>,
     /// Whether a command without an envelope gets one.
     is_for_all: bool,
+    /// Whether a member may lack the clock of the keys. A caller cannot know that before the replica is admitted.
+    has_dated_keys: bool,
 }
 
 impl Stamp {
@@ -25,7 +29,15 @@ impl Stamp {
         if command.envelope().is_none() && !(self.is_for_all && command.tagged().is_some()) {
             return true;
         }
+        // A tick must not carry a wrong date into the time of an idle cluster. The log raises this earliest time.
+        if command.envelope().is_some_and(|envelope| matches!(envelope.request, Request::Tick(_))) {
+            command.set_time(1);
+            return true;
+        }
         let Some(time) = self.time else { return false };
+        if self.has_dated_keys {
+            command.make_dated();
+        }
         command.set_time(time);
         true
     }
@@ -36,7 +48,8 @@ impl<O: Send + 'static> Driver<O> {
         let configuration = self.shared.view.borrow().configuration;
         let time = self.reads_clocks.then(|| self.clocks.time(configuration, now())).flatten();
         let is_for_all = self.shared.declared.can_read_time || lock(&self.shared.figures).must_jump;
-        Stamp { time, is_for_all }
+        let has_dated_keys = self.shared.declared.retries == Retries::Keys && !self.shared.members.has_key_clock();
+        Stamp { time, is_for_all, has_dated_keys }
     }
 
     /// A command waits for the time.

@@ -1,4 +1,4 @@
-//! Carries operations on locks to the log of a replica.
+//! Carries operations on locks, and the ticks of idempotency keys, to the log of a replica.
 
 use super::relay;
 use crate::runtime::codec::Encoding;
@@ -7,7 +7,7 @@ use crate::runtime::replica::calls::handle::Replica;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log;
 use crate::runtime::replica::machine::locks::table::Table;
-use crate::runtime::replica::shared::call::{Action, Task};
+use crate::runtime::replica::shared::call::{Action, Reply, Task};
 use crate::runtime::replica::shared::locks::LockView;
 use crate::runtime::replica::values::envelope::Request;
 use crate::runtime::replica::values::lock::{Change, Command, Operation};
@@ -50,14 +50,18 @@ impl Carrier {
             self.read().await?;
         }
         let operation = Operation { restores: lock(&shared.figures).restores(), change };
-        let tag = Tag::new(*shared.version.borrow(), Encoding::Cbor);
-        let nothing = Tagged { bytes: [][..].into(), tag, session: 0 };
-        let command = log::command::Command::enveloped(Request::Lock(operation), nothing);
-        match self.0.call(Action::Propose(command)).await {
+        match self.propose(Request::Lock(operation)).await {
             Ok(_) => Ok(self.view().table()),
             // The command is in a snapshot, which the machine may not have yet.
             Err(Error::OutputLost) => self.read().await,
             Err(error) => Err(error),
         }
+    }
+
+    /// Replicates a request that has no command.
+    pub(super) async fn propose(&self, request: Request) -> Reply<()> {
+        let tag = Tag::new(*self.0.shared.version.borrow(), Encoding::Cbor);
+        let nothing = Tagged { bytes: [][..].into(), tag, session: 0 };
+        self.0.call(Action::Propose(log::command::Command::enveloped(request, nothing))).await
     }
 }

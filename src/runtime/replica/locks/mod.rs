@@ -1,13 +1,15 @@
-//! The replica's part in [locks](crate::runtime::lock): it carries their operations, and expires their leases.
+//! The replica's part in [locks](crate::runtime::lock): it carries their operations, and expires their leases. It
+//! ages idempotency keys on the same clock.
 //!
 //! - **Thread:** the caller's task, and one task for the [monitor].
 //! - **Invariant:** a lease expires only after monotonic clocks have measured its whole time since its last renewal.
-//! - **Invariant:** while no lease exists, nothing here wakes up or proposes a command.
+//! - **Invariant:** while no lease and no key exists, nothing here wakes up or proposes a command.
 
 pub mod carrier;
 // Public for the key-value server alone.
 #[doc(hidden)]
 pub mod countdown;
+mod key_clock;
 pub mod monitor;
 mod relay;
 pub mod timers;

@@ -1,6 +1,7 @@
 //! Follows a replica's copy of the table: wakes the waiters whose turn it is, and on the leader expires leases.
 
 use super::carrier::Carrier;
+use super::key_clock;
 use super::relay;
 use super::timers::Timers;
 use crate::runtime::env::{self, Tunable};
@@ -28,6 +29,7 @@ async fn run(carrier: Carrier) {
         _ = carrier.replica().stopped() => {}
         () = wake_waiters(carrier.view()) => {}
         () = count_down(&carrier) => {}
+        () = key_clock::run(&carrier) => {}
     }
 }
 

@@ -92,6 +92,15 @@ impl Command {
         }
     }
 
+    /// Gives a command with a key the form that Synod 0.1.1 reads.
+    pub fn make_dated(&mut self) {
+        if let Command::Enveloped(envelope, _) = self
+            && let Request::Keyed(keyed) = &envelope.request
+        {
+            envelope.request = Request::Dated(keyed.clone());
+        }
+    }
+
     /// Returns the reused ID and the generation that this command assigns.
     pub fn assignment(&self) -> Option<(usize, u64)> {
         if let Command::Reuse(reuse) = self { reuse.assignment() } else { None }

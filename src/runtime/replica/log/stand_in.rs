@@ -170,7 +170,10 @@ impl StandIn {
     /// Gives a command its index and its final time. After the first envelope every command gets one, so that a machine
     /// on disk need not store the time.
     fn commit(&mut self, mut logged: Logged) -> Output {
-        if std::mem::take(&mut self.must_jump) {
+        // A tick has no date, and no client sees its index.
+        let is_tick = || logged.envelope.as_ref().is_some_and(|envelope| matches!(envelope.request, Request::Tick(_)));
+        if self.must_jump && !is_tick() {
+            self.must_jump = false;
             // The replicated time may be that of the backup, which is the same at each restore.
             self.numbering.jump(self.index, logged.envelope.as_ref().map_or(0, |envelope| envelope.time));
             self.updates.numbering = Some(self.numbering.clone());

@@ -128,6 +128,8 @@ pub(crate) enum Effect<O> {
     KeysFull,
     /// It was an operation on the locks.
     Lock,
+    /// It has advanced the clock of the keys.
+    Tick,
 }
 
 /// A committed command.

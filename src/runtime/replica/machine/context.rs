@@ -24,8 +24,8 @@ impl<'a> Context<'a> {
         Context { runtime, ..Context::new(index, version, UNIX_EPOCH + Duration::from_millis(millis)) }
     }
 
-    /// Returns the number of the command in the cluster's sequence, from 1 on. It grows with each command. A retry
-    /// with a known [key](super::Replica::propose_with_key) takes an index too, which the machine never sees.
+    /// Returns the number of the command in the cluster's sequence, from 1 on. It grows with each command.
+    /// [Keys](super::Replica::propose_with_key) and locks take indices too, which the machine never sees.
     ///
     /// After a [restore](super::Options::restore) or a recovery, the indices continue from the date, in microseconds.
     /// They therefore exceed those of the lost commands too.
@@ -53,8 +53,7 @@ impl<'a> Context<'a> {
     ///   missing clock since its own start extrapolates it. At the others, the time stands still until that clock or
     ///   that voter returns. It then jumps to the present.
     /// - A majority is behind. The time stands still until they reach it.
-    /// - A majority is ahead. The time follows them, and keys expire early. Once they are corrected, the time stands
-    ///   still until they reach it.
+    /// - A majority is ahead. The time follows them. Once they are corrected, it stands still until they reach it.
     ///
     /// [`Sandbox::set_date`](super::Sandbox::set_date) gives a simulated machine a wrong clock.
     pub fn time(&self) -> SystemTime {

@@ -154,8 +154,7 @@ impl<S: State> Application for Journaled<S> {
     }
 
     fn kept_output(&self, name: &Name) -> Option<(u64, S::Output)> {
-        let runtime = &self.whole.runtime;
-        let record = runtime.keys.get(name, runtime.time)?;
+        let record = self.whole.runtime.record(name)?;
         let index = record.index;
         let output = S::OUTPUTS.decode(record.output.as_ref()?.bytes())?.inspect_err(|error| {
             tracing::warn!("the stored output of command {index} needs Upgrade::outputs: {error}");

@@ -6,18 +6,18 @@
 use super::application::{Effect, Invocation};
 use super::context::Context;
 use super::journaled::State;
-use super::keys::{self, Keys, Name, Record};
+use super::keys::{Keys, Name, Record};
 use super::locks::{standalone, table::Table};
 use crate::encoding::cause;
 use crate::runtime::codec::Digest;
 use crate::runtime::env::Tunable;
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{Blob, RUNTIME, is_of_runtime};
-use crate::runtime::replica::values::envelope::Request;
+use crate::runtime::replica::values::envelope::{Keyed, Request};
 use crate::runtime::replica::values::upgrade::Upgrades;
+use crate::service::idempotency::Clock;
 use serde::{Deserialize, Serialize};
 use std::iter::Peekable;
-use std::mem;
 
 /// The bytes of a part with keys.
 const KEYS_PART: Tunable<u64> = Tunable::new("keys part", 1 << 20, 200..=4 << 10);
@@ -37,6 +37,8 @@ enum Part {
     /// Records, and the version of the program that has encoded their outputs.
     Keys(u32, Vec<(Name, Record)>),
     Locks(Table),
+    /// The clock on which the keys expire. Without this part, that is the time.
+    KeyClock(Clock),
 }
 
 impl RuntimeState {
@@ -47,20 +49,22 @@ impl RuntimeState {
         invocation: Invocation<'_>,
     ) -> Result<Effect<S::Output>, MachineError> {
         let Some(envelope) = invocation.envelope else { return self.run(machine, invocation).map(Effect::Applied) };
+        // The clock continues from the time, so earlier keys keep what they have left. This date no longer counts.
+        if let Request::Keyed(keyed) = &envelope.request {
+            self.keys.start(self.time, keyed.retention_millis);
+        }
         // A recovered machine may be ahead of its log, and so of the log's time.
         self.time = self.time.max(envelope.time);
-        self.keys.remove_expired(self.time);
+        if self.keys.clock().is_none() {
+            self.keys.remove_until(self.time);
+        }
         match envelope.request {
             Request::Plain => self.run(machine, invocation).map(Effect::Applied),
-            Request::Keyed { ref key, retention_millis, has_room } => {
-                let name = Name::Key(key.clone());
-                if self.keys.get(&name, self.time).is_some() {
-                    Ok(Effect::Repeated(name))
-                } else if has_room {
-                    self.run_and_keep(machine, invocation, name, retention_millis)
-                } else {
-                    Ok(Effect::KeysFull)
-                }
+            Request::Dated(ref keyed) | Request::Keyed(ref keyed) => self.run_once(machine, invocation, keyed),
+            Request::Tick(tick) => {
+                self.keys.tick(tick);
+                self.keys.remove_expired();
+                Ok(Effect::Tick)
             }
             Request::Session { session, retention_millis } => {
                 self.run_and_keep(machine, invocation, Name::Session(session), retention_millis)
@@ -75,9 +79,31 @@ impl RuntimeState {
         }
     }
 
+    /// Returns the record with this name, unless it has expired.
+    pub fn record(&self, name: &Name) -> Option<&Record> {
+        self.keys.get(name).filter(|record| self.keys.clock().is_some() || self.time < record.expires)
+    }
+
     fn run<S: State>(&self, machine: &mut S, invocation: Invocation<'_>) -> Result<S::Output, MachineError> {
         let context = Context::on_replica(invocation.index, invocation.version, self.time, Some(self));
         machine.apply(&context, invocation.command)
+    }
+
+    fn run_once<S: State>(
+        &mut self,
+        machine: &mut S,
+        invocation: Invocation<'_>,
+        keyed: &Keyed,
+    ) -> Result<Effect<S::Output>, MachineError> {
+        self.keys.remove_expired();
+        let name = Name::Key(keyed.key.clone());
+        if self.record(&name).is_some() {
+            Ok(Effect::Repeated(name))
+        } else if keyed.has_room {
+            self.run_and_keep(machine, invocation, name, keyed.retention_millis)
+        } else {
+            Ok(Effect::KeysFull)
+        }
     }
 
     fn run_and_keep<S: State>(
@@ -93,8 +119,13 @@ impl RuntimeState {
             tracing::error!("cannot store the output of command {index} for a retry: {error}");
             None
         });
-        let expires = self.time.saturating_add(retention_millis);
-        self.keys.insert(name, Record { index, expires, output: encoded.as_deref().map(Blob::from) });
+        let kept = encoded.as_deref().map(Blob::from);
+        if self.keys.clock().is_some() {
+            self.keys.keep(name, index, kept, retention_millis);
+        } else {
+            let expires = self.time.saturating_add(retention_millis);
+            self.keys.insert(name, Record { index, expires, output: kept });
+        }
         Ok(Effect::Applied(output))
     }
 
@@ -122,19 +153,8 @@ impl RuntimeState {
         if self.locks.is_used() {
             parts.push(Part::Locks(self.locks.clone()).encode());
         }
-        let mut records = Vec::new();
-        let mut bytes = 0;
-        for (name, record) in self.keys.iter() {
-            records.push((name.clone(), record.clone()));
-            bytes += keys::weight(name, record);
-            if bytes >= KEYS_PART.get() {
-                parts.push(Part::Keys(version, mem::take(&mut records)).encode());
-                bytes = 0;
-            }
-        }
-        if !records.is_empty() {
-            parts.push(Part::Keys(version, records).encode());
-        }
+        parts.extend(self.keys.clock().map(|clock| Part::KeyClock(clock).encode()));
+        parts.extend(self.keys.chunks(KEYS_PART.get()).map(|records| Part::Keys(version, records).encode()));
         parts
     }
 
@@ -148,6 +168,7 @@ impl RuntimeState {
             match Part::decode(&part?)? {
                 Part::Time(time) => state.time = time,
                 Part::Locks(locks) => state.locks = locks,
+                Part::KeyClock(clock) => state.keys.restore_clock(clock),
                 Part::Keys(version, records) => {
                     for (name, record) in records {
                         state.keys.insert(name, converted(record, version, upgrades));

@@ -37,6 +37,7 @@ use crate::runtime::replica::versions::activation::Participant;
 use crate::runtime::replica::versions::program::{AWAITS_STATE, Program, Restrictions};
 use crate::runtime::transport::Counters;
 use crate::runtime::transport::tcp::Fingerprints;
+use crate::service::idempotency::Schedule;
 use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::path::PathBuf;
@@ -101,6 +102,8 @@ pub(crate) struct Shared {
     pub declared: Declared,
     /// The bytes of the keys and outputs that the machine has.
     pub key_bytes: AtomicU64,
+    /// When those keys need their next tick.
+    pub key_schedule: watch::Sender<Option<Schedule>>,
     pub fingerprints: Fingerprints,
     pub comparison: Mutex<Comparison>,
     pub restrictions: watch::Receiver<Restrictions>,
@@ -199,6 +202,7 @@ impl Shared {
             retention: settings.retention,
             declared: settings.declared,
             key_bytes: AtomicU64::new(0),
+            key_schedule: watch::Sender::new(None),
             fingerprints: Fingerprints::default(),
             comparison: Mutex::default(),
             restrictions: restrictions.subscribe(),

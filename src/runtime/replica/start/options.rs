@@ -208,10 +208,14 @@ impl Options {
     }
 
     /// Sets how long the cluster remembers a [key](super::Replica::propose_with_key) that is first proposed at this
-    /// replica, in [replicated time](super::Context::time). The default is a day, and the minimum is a second.
+    /// replica. The default is a day, and the minimum is a second.
+    ///
+    /// A key ages on monotonic clocks, so no change of the date or the leader, and no restart, shortens that time. It
+    /// stays longer by a margin of 1/64 of that time, or at least a second. Time in which the cluster is down or has no
+    /// leader may not count.
     ///
     /// The options of the replica that proposes a command count, so all replicas keep the same keys even if their
-    /// options differ. A jump of the replicated time shortens the retention.
+    /// options differ.
     pub fn key_retention(mut self, time: Duration) -> Self {
         self.retention.time = time;
         self

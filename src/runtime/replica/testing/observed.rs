@@ -219,6 +219,7 @@ impl<A: Application> Observed<A> {
             Effect::Repeated(name) => return Ok(Effect::Repeated(name)),
             Effect::KeysFull => return Ok(Effect::KeysFull),
             Effect::Lock => return Ok(Effect::Lock),
+            Effect::Tick => return Ok(Effect::Tick),
         };
         let stamp = invocation.envelope.map_or(0, |envelope| envelope.time);
         let time = self.machine.runtime().map_or(stamp, |runtime| runtime.time);

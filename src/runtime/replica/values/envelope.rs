@@ -8,6 +8,7 @@ use super::tag::Tag;
 use crate::encoding::cause;
 use crate::runtime::codec::Encoding;
 use crate::runtime::replica::error::MachineError;
+use crate::service::idempotency::Tick;
 use serde::{Deserialize, Serialize};
 
 /// Its encoding is postcard, so variants may only be appended.
@@ -23,12 +24,25 @@ pub(crate) struct Envelope {
 pub(crate) enum Request {
     /// Applies the command.
     Plain,
-    /// Applies the command unless the key is known. Without room, an unknown key is refused.
-    Keyed { key: Blob, retention_millis: u64, has_room: bool },
+    /// The form of [`Keyed`](Self::Keyed) that Synod 0.1.1 reads. It does not start the clock of the keys, and until
+    /// that runs they expire by the replicated time.
+    Dated(Keyed),
     /// Applies the command, and keeps its output in place of the session's last one. Only Synod 0.1.1 has written it.
     Session { session: u64, retention_millis: u64 },
     /// Changes the locks. It has no command.
     Lock(Operation),
+    /// Starts the clock of the keys, and applies the command unless the key is known.
+    Keyed(Keyed),
+    /// Advances the clock of the keys. It has no command.
+    Tick(Tick),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(crate) struct Keyed {
+    pub key: Blob,
+    pub retention_millis: u64,
+    /// Without room, an unknown key is refused.
+    pub has_room: bool,
 }
 
 impl Envelope {
@@ -38,20 +52,20 @@ impl Envelope {
 
     /// Returns whether a command of the application goes with the envelope. Otherwise its bytes are empty.
     pub fn has_command(&self) -> bool {
-        matches!(self.request, Request::Plain | Request::Keyed { .. } | Request::Session { .. })
+        matches!(self.request, Request::Plain | Request::Dated(_) | Request::Keyed(_) | Request::Session { .. })
     }
 
     /// Returns whether proposing the request again only repeats its answer.
     pub fn is_repeatable(&self) -> bool {
-        matches!(self.request, Request::Keyed { .. })
+        matches!(self.request, Request::Dated(_) | Request::Keyed(_))
     }
 
     /// Returns the bytes that the envelope adds to the [weight](Blob::weight) of its command.
     pub fn weight(&self) -> u64 {
         match &self.request {
-            Request::Keyed { key, .. } => key.bytes().len() as u64,
+            Request::Dated(keyed) | Request::Keyed(keyed) => keyed.key.bytes().len() as u64,
             Request::Lock(operation) => operation.weight(),
-            Request::Plain | Request::Session { .. } => 0,
+            Request::Plain | Request::Session { .. } | Request::Tick(_) => 0,
         }
     }
 
@@ -81,11 +95,15 @@ mod tests {
 
     #[test]
     fn the_stored_form_is_stable() {
-        let request = Request::Keyed { key: b"k"[..].into(), retention_millis: 9, has_room: true };
+        let request = Request::Dated(Keyed { key: b"k"[..].into(), retention_millis: 9, has_room: true });
         let envelope = Envelope { time: 300, request };
         let entry = [0xfe, 0xac, 0x02, 1, 1, b'k', 9, 1, 7];
         assert_eq!(envelope.wrap(&[7]), entry);
         assert_eq!(Envelope::split(Tag::new(0, Encoding::Cbor), &entry).unwrap(), (Some(envelope), &[7][..]));
         assert_eq!(Envelope::split(Tag::PLAIN, &entry).unwrap(), (None, &entry[..]));
+
+        let keyed = Request::Keyed(Keyed { key: b"k"[..].into(), retention_millis: 9, has_room: true });
+        assert_eq!(Envelope::new(keyed).wrap(&[7]), [0xfe, 0, 4, 1, b'k', 9, 1, 7]);
+        assert_eq!(Envelope::new(Request::Tick(Tick { from: 2, millis: 3 })).wrap(&[]), [0xfe, 0, 5, 2, 3]);
     }
 }

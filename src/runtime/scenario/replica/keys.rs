@@ -4,6 +4,7 @@ use super::{Handle, Replicas};
 use crate::runtime::env::{Tunable, lock};
 use crate::runtime::replica::{Error, Options};
 use crate::runtime::scenario::cluster::Cluster;
+use crate::runtime::scenario::run::DRIFT_PERCENT;
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -22,7 +23,9 @@ impl Cluster<Replicas> {
 
     pub(super) async fn call_with_key(&self, id: usize, replica: &Handle) {
         let number = self.choose_request();
-        lock(&self.service.ledger).propose_with_key(number, RETENTION.get().as_millis() as u64);
+        // A monotonic clock that runs fast shortens a retention, as it does a lease.
+        let retention = RETENTION.get() * 100 / (100 + DRIFT_PERCENT.get());
+        lock(&self.service.ledger).propose_with_key(number, retention);
         let command = (number, self.encode(self.run.next_number(), replica));
         let call = replica.propose_with_key(number.to_string(), command);
         let Ok(result) = timeout(self.run.deadline(), call).await else { return };

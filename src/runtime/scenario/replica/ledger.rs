@@ -5,6 +5,8 @@
 
 use crate::runtime::replica::observed::Output;
 use std::collections::BTreeMap;
+use std::time::Duration;
+use tokio::time::Instant;
 
 #[derive(Default)]
 pub(super) struct Ledger {
@@ -15,6 +17,8 @@ pub(super) struct Ledger {
     commands: BTreeMap<u64, Command>,
     /// The time of the command at each index.
     times: BTreeMap<u64, u64>,
+    /// The instant at which each command with a key was first applied at an index, by its number and that index.
+    instants: BTreeMap<(u64, u64), Instant>,
     /// The highest index that a finished call has seen.
     pub seen: u64,
     /// The member whose state is made to differ, and whether it has yet to apply the wrong command.
@@ -30,8 +34,8 @@ struct Command {
     is_refused: bool,
     /// Whether a former cluster has applied it, so that the survivor that this one began with may have its key.
     may_be_inherited: bool,
-    /// If it has a key, the milliseconds after which it may be applied again.
-    retention: Option<u64>,
+    /// If it has a key, the true time after which it may be applied again. No date counts for that.
+    retention: Option<Duration>,
 }
 
 impl Ledger {
@@ -53,6 +57,8 @@ impl Ledger {
             log: self.log.range(..=index).map(|(index, entry)| (*index, *entry)).collect(),
             commands,
             times: self.times.range(..=index).map(|(index, time)| (*index, *time)).collect(),
+            // A survivor replays its last commands, with the ticks that the old cluster has measured between them.
+            instants: self.instants.clone(),
             seen: index,
             diverging: None,
         }
@@ -76,7 +82,7 @@ impl Ledger {
     }
 
     /// Notes the first attempt of a request with a key, or a retry.
-    pub fn propose_with_key(&mut self, number: u64, retention: u64) {
+    pub fn propose_with_key(&mut self, number: u64, retention: Duration) {
         let first = Command {
             after: self.seen,
             index: None,
@@ -98,7 +104,11 @@ impl Ledger {
         let is_new = !self.log.contains_key(&index);
         let (other, other_version) = *self.log.entry(index).or_insert((number, version));
         let first = command.index.unwrap_or(index);
-        let has_expired = command.retention.is_some_and(|retention| time.abs_diff(self.times[&first]) >= retention);
+        let has_expired = command.retention.is_some_and(|retention| {
+            let applied = *self.instants.entry((number, index)).or_insert_with(Instant::now);
+            let earlier = self.instants[&(number, first)];
+            applied.max(earlier) - applied.min(earlier) >= retention
+        });
         command.index = Some(first.max(index));
         if other != number {
             Err(format!("the logs differ: index {index} has the commands {other} and {number}"))
@@ -227,9 +237,10 @@ mod tests {
             ("times differ", |it| it.apply(0, 1, Output { time: 101, ..at(5, 0) })),
             ("decreases", |it| it.apply(0, 2, Output { time: 99, ..at(6, 0) })),
             ("twice", |it| {
-                it.propose_with_key(3, 10);
-                it.apply(0, 3, at(6, 0)).and(it.apply(0, 3, Output { time: 110, ..at(7, 0) })).unwrap();
-                it.apply(0, 3, Output { time: 119, ..at(8, 0) })
+                it.propose_with_key(3, Duration::ZERO);
+                it.apply(0, 3, at(6, 0)).and(it.apply(0, 3, at(7, 0))).unwrap();
+                it.propose_with_key(4, Duration::from_secs(86_400));
+                it.apply(0, 4, at(8, 0)).and(it.apply(0, 4, Output { time: u64::MAX, ..at(9, 0) }))
             }),
             ("misses", |it| it.read(0, 5, at(4, 0))),
             ("stream", |it| it.check_entry(5, 2)),

@@ -7,7 +7,7 @@ use crate::runtime::replica::machine::application::{Application, Effect, Invocat
 use crate::runtime::replica::machine::locks::standalone;
 use crate::runtime::replica::shared::call::{Action, Call, Reply};
 use crate::runtime::replica::values::encoding::Blob;
-use crate::runtime::replica::values::envelope::Envelope;
+use crate::runtime::replica::values::envelope::{Envelope, Request};
 use crate::runtime::replica::values::tag::Tag;
 use std::borrow::Cow;
 use std::sync::atomic::Ordering::Relaxed;
@@ -39,7 +39,11 @@ impl<A: Application> Thread<A> {
         if let Some(envelope) = envelope {
             self.unflushed += envelope.weight();
             self.time = self.time.max(envelope.time);
-            self.follow_runtime();
+            match envelope.request {
+                // Commands without keys leave the schedule as it is, and must not pay for its lock.
+                Request::Plain => self.follow_time_and_size(),
+                _ => self.follow_runtime(),
+            }
         }
         if matches!(effect, Effect::Lock) || self.shared.declared.has_only_locks {
             self.publish_locks();
@@ -57,6 +61,12 @@ impl<A: Application> Thread<A> {
 
     /// Must be called whenever the runtime's state may have changed, and before a call is answered from it.
     pub(super) fn follow_runtime(&mut self) {
+        self.follow_time_and_size();
+        let schedule = self.machine.runtime().and_then(|runtime| runtime.keys.schedule());
+        self.shared.key_schedule.send_if_modified(|known| std::mem::replace(known, schedule) != schedule);
+    }
+
+    fn follow_time_and_size(&mut self) {
         if let Some(runtime) = self.machine.runtime() {
             self.time = self.time.max(runtime.time);
             self.shared.key_bytes.store(runtime.keys.bytes(), Relaxed);
@@ -95,7 +105,7 @@ impl<A: Application> Thread<A> {
                 Ok((index, Some(output)))
             }
             Effect::KeysFull => Err(Error::TooManyKeys),
-            Effect::Lock => Ok((self.applied_index(), None)),
+            Effect::Lock | Effect::Tick => Ok((self.applied_index(), None)),
         }
     }
 
