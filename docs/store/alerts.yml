@@ -38,6 +38,10 @@ groups:
         expr: synod_held_bytes / synod_quota_bytes > 0.8
         annotations:
           summary: "Node {{ $labels.node }} of {{ $labels.cluster }} uses over 80% of its quota; at 100%, writes get 507."
+      - alert: SynodIdempotencyKeysNearlyFull
+        expr: synod_idempotency_bytes / synod_idempotency_limit_bytes > 0.8
+        annotations:
+          summary: "Node {{ $labels.node }} of {{ $labels.cluster }} uses over 80% of idempotency_bytes; at 100%, new keys get 507."
       - alert: SynodStateDiffers
         expr: synod_state_differs > 0
         annotations:

@@ -174,9 +174,11 @@ Each node has its own configuration file, with its own id:
   timeout = 5.0                     # seconds until a request fails with 503 or 504
   connections = 768                 # maximum client connections; beyond it, clients get 503
   client_timeout = 30.0             # seconds a client may take to send or read
+  idempotency_retention = 86400.0   # seconds for which an Idempotency-Key is kept
   # These keys show examples.
   quota_bytes = 2147483648          # writes get 507 past it; default: 1/4 of memory (abd: 1/16)
   history_bytes = 67108864          # changes kept for watches and pages; default: up to this
+  idempotency_bytes = 1073741824    # new Idempotency-Keys get 507 past it; default: up to this
   buffer_bytes = 1073741824         # for large requests and responses; default: 1/8 of memory
   hosts = [\"kv.example.com\"]        # the only public DNS names that Host may have
   origins = [\"http://example.com\"]  # web pages that may send requests through a proxy

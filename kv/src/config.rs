@@ -13,6 +13,7 @@ use synod::runtime::Config;
 use synod::runtime::node::ConfigError;
 use synod::runtime::store::Owner;
 use synod::runtime::store::disk::{Fault, owner_of};
+use synod::service::idempotency::Retention;
 use synod::service::key_value::keyspace::HISTORY;
 use synod::stateright::actor::Id;
 use synod_platform::files::check_path;
@@ -34,6 +35,8 @@ pub struct Settings {
     pub quota: u64,
     /// The size of the retained changes, in bytes.
     pub history: u64,
+    /// How long idempotency keys are kept, and their maximum size.
+    pub retention: Retention,
     /// The access rules.
     pub security: Security,
 }
@@ -90,6 +93,8 @@ struct Application {
     quota_bytes: Option<NonZeroU64>,
     history_bytes: Option<u64>,
     buffer_bytes: Option<u64>,
+    idempotency_retention: Option<f64>,
+    idempotency_bytes: Option<NonZeroU64>,
     hosts: Option<Vec<String>>,
     #[serde(default)]
     origins: Vec<String>,
@@ -99,6 +104,19 @@ struct Application {
 }
 
 impl Application {
+    /// Validates the retention of idempotency keys.
+    fn retention(&self, memory: u64) -> Result<Retention, String> {
+        let default = retention(memory);
+        let seconds = self.idempotency_retention.unwrap_or(default.time.as_secs_f64());
+        if !RETENTIONS.contains(&seconds) {
+            let (least, most) = RETENTIONS.into_inner();
+            let rule = format!("must be from {least} to {most} seconds");
+            return Err(format!("application.idempotency_retention: {rule}, not {seconds:?}"));
+        }
+        let bytes = self.idempotency_bytes.map_or(default.bytes, NonZeroU64::get);
+        Ok(Retention::new(Duration::from_secs_f64(seconds), bytes))
+    }
+
     /// Validates the access settings, and resolves their paths beside the configuration `file`.
     fn security(&self, file: &Path) -> Result<Security, String> {
         if let Some(host) = self.hosts.iter().flatten().find(|host| *host != "*" && host.contains([':', '/', '*'])) {
@@ -164,6 +182,14 @@ fn quota(memory: u64, engine: Engine) -> u64 {
 fn history(memory: u64) -> u64 {
     (memory / 16).clamp(HISTORY, 64 << 20)
 }
+
+/// The default retention of idempotency keys on a node with this much memory.
+fn retention(memory: u64) -> Retention {
+    Retention::new(Retention::DEFAULT.time, (memory / 16).min(Retention::DEFAULT.bytes))
+}
+
+/// The range of `idempotency_retention`, in seconds.
+const RETENTIONS: RangeInclusive<f64> = 1.0..=1e9;
 
 /// The default size of the connections' shared buffers on a node with this much memory.
 fn buffers(memory: u64) -> u64 {
@@ -248,10 +274,11 @@ impl Settings {
         if buffer_bytes < BUFFERS_MIN {
             return Err(wrong(format!("application.buffer_bytes: must be at least {BUFFERS_MIN}, not {buffer_bytes}")));
         }
+        let retention = application.retention(memory).map_err(wrong)?;
         let limits =
             Limits { connections: application.connections, overflow: OVERFLOW, client_timeout, timeout, buffer_bytes };
         let defaults = Settings::new(node, data, application.http, application.engine)?;
-        Ok(Settings { limits, quota, history, security, ..defaults })
+        Ok(Settings { limits, quota, history, retention, security, ..defaults })
     }
 
     /// Returns the defaults, for a node that shares its process with the other nodes.
@@ -267,7 +294,7 @@ impl Settings {
             buffer_bytes: buffers(memory),
         };
         let (quota, history, security) = (quota(memory, engine), history(memory), Security::default());
-        Ok(Settings { node, data, http, limits, engine, quota, history, security })
+        Ok(Settings { node, data, http, limits, engine, quota, history, retention: retention(memory), security })
     }
 
     /// Returns the scheme of the node's URL.

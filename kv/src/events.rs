@@ -175,6 +175,11 @@ pub fn describe() {
     describe_gauge!("synod_applied_index", "Highest log index applied to the store");
     describe_gauge!("synod_keys", "Number of keys in the store");
     describe_gauge!("synod_held_bytes", "Size of all keys and values, plus 256 bytes for each key");
+    describe_gauge!("synod_idempotency_bytes", "Size of all idempotency keys, plus 256 bytes for each");
+    describe_gauge!(
+        "synod_idempotency_limit_bytes",
+        "Limit on synod_idempotency_bytes, at which new keys are rejected"
+    );
     describe_gauge!("synod_quota_bytes", "Limit on synod_held_bytes, past which writes are rejected");
     describe_gauge!("synod_client_connections", "Number of open client connections");
     describe_counter!("synod_answers_total", "Responses to client requests, by HTTP status");

@@ -14,7 +14,7 @@ use super::{
     Answer, Backend, CROWDED, Changed, DELETED, Engine, Failure, KEY_MAX, NO_MEMBER, REFUSED, REMOVED, Replicated,
     SUSPENDED, Standing, VALUE_MAX,
 };
-use super::{clock, lag, readers, versions};
+use super::{clock, key_clock, lag, readers, versions};
 use crate::members::{self, Change, Changes, KEY, Members, changes_in};
 use std::marker::PhantomData;
 use std::sync::Arc;
@@ -125,6 +125,7 @@ impl<A: Consensus> Backend for Log<A> {
         tokio::spawn(lag::probe(node.clone(), standing.clone(), requests.clone(), timeout, is_current.clone()));
         let countdowns = members.directory().join(clock::FILE);
         tokio::spawn(clock::run(node.clone(), standing.clone(), requests.clone(), countdowns));
+        tokio::spawn(key_clock::run(node.clone(), standing.clone(), requests.clone()));
         tokio::spawn(versions::advance(node.clone(), standing.clone(), requests.clone()));
         Log {
             consensus: PhantomData,

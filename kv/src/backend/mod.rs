@@ -2,6 +2,7 @@
 
 mod abd;
 mod clock;
+mod key_clock;
 mod lag;
 mod log;
 mod membership;

@@ -2,7 +2,7 @@
 //! until the voters have announced that. This build waits for no announcement, because all its peers read them.
 //!
 //! A node announces once. It opens a Raft client session, and proposes a no-op command whose serial number encodes its
-//! ID and feature level. A new kind of entry waits for a [`Feature`](synod::runtime::host::Feature) instead.
+//! ID and feature level. A new kind of entry waits for a feature of the host instead.
 
 use super::Standing;
 use super::quorum::LOOK_AGAIN;

@@ -2,6 +2,7 @@
 
 use super::access::Access;
 use super::quota::{Quota, RegisterSize};
+use super::retention::KeyRetention;
 use super::watchers::Watchers;
 use crate::backend::{Backend, Standing};
 use crate::config::{ClientTls, Limits, Security, Settings};
@@ -26,12 +27,14 @@ pub struct Api {
     pub(super) access: Access,
     pub(super) tls: Option<Reloading<TlsAcceptor>>,
     pub(super) quota: Arc<Quota>,
+    pub(super) retention: Arc<KeyRetention>,
     pub(super) watchers: Arc<Watchers>,
 }
 
-/// Passes each state of the node to the quota and the watchers.
+/// Passes each state of the node to the quota, the retention and the watchers.
 pub struct Observer {
     quota: Arc<Quota>,
+    retention: Arc<KeyRetention>,
     watchers: Arc<Watchers>,
     version: Option<u64>,
     registers: RegisterSize,
@@ -43,6 +46,7 @@ impl Api {
         let Security { hosts, origins, token_file, admin_token_file, tls } = settings.security.clone();
         let (cluster, node) = (settings.node.cluster.clone(), settings.node.id);
         let quota = Arc::new(Quota::new(&cluster, node, settings.quota));
+        let retention = Arc::new(KeyRetention::new(&cluster, node, settings.retention));
         let access = Access {
             addresses: settings.node.addresses.iter().chain([&settings.http]).cloned().collect(),
             hosts,
@@ -61,13 +65,19 @@ impl Api {
             access,
             tls,
             quota,
+            retention,
             watchers: Arc::default(),
         })
     }
 
     pub fn observer(&self) -> Observer {
-        let (quota, watchers) = (self.quota.clone(), self.watchers.clone());
-        Observer { quota, watchers, version: None, registers: RegisterSize::default() }
+        Observer {
+            quota: self.quota.clone(),
+            retention: self.retention.clone(),
+            watchers: self.watchers.clone(),
+            version: None,
+            registers: RegisterSize::default(),
+        }
     }
 }
 
@@ -76,12 +86,14 @@ impl Observer {
     pub fn observe<K: Backend>(&mut self, state: &<K::Actor as Actor>::State, standing: &Standing) {
         if let Some(registers) = K::registers(state) {
             self.quota.set_held(self.registers.update(registers));
-        } else if let Some(store) = standing.replicated.as_ref().map(|replicated| &replicated.machine)
-            && self.version != Some(store.map().version())
-        {
-            self.version = Some(store.map().version());
-            self.quota.set_held(store.size());
-            self.watchers.publish(store);
+        } else if let Some(store) = standing.replicated.as_ref().map(|replicated| &replicated.machine) {
+            // Idempotency keys come and go without a new version.
+            self.retention.set_used(store.key_bytes());
+            if self.version != Some(store.map().version()) {
+                self.version = Some(store.map().version());
+                self.quota.set_held(store.map().size());
+                self.watchers.publish(store);
+            }
         }
     }
 }

@@ -34,7 +34,7 @@ pub async fn grant<K: Backend>(State(context): State<Context<K>>, request: Reque
     };
     let ttl = (seconds * 1000.0).round() as u64;
     let identity = named.map(|named| named.of(&ttl));
-    act(&context, Action::Grant { identity, ttl }).await
+    act(&context, context.retention.add_to(Action::Grant { identity, ttl }, context.backend.members())).await
 }
 
 /// Renews a lease, which restarts its TTL.

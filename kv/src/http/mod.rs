@@ -18,6 +18,7 @@ mod outgoing;
 mod places;
 mod query;
 mod quota;
+mod retention;
 mod status;
 mod store;
 mod stream;
@@ -43,6 +44,7 @@ use body::Bodies;
 use buffers::Buffers;
 use metrics_exporter_prometheus::PrometheusHandle;
 use quota::Quota;
+use retention::KeyRetention;
 use std::sync::Arc;
 use std::time::Duration;
 use synod::runtime::Config;
@@ -68,6 +70,7 @@ struct Context<K> {
     metrics: PrometheusHandle,
     bodies: Bodies,
     quota: Arc<Quota>,
+    retention: Arc<KeyRetention>,
     watchers: Arc<Watchers>,
 }
 
@@ -86,6 +89,7 @@ impl<K> Clone for Context<K> {
             metrics: self.metrics.clone(),
             bodies: self.bodies.clone(),
             quota: self.quota.clone(),
+            retention: self.retention.clone(),
             watchers: self.watchers.clone(),
         }
     }
@@ -94,7 +98,7 @@ impl<K> Clone for Context<K> {
 /// Serves until shutdown. Requests in flight still get a response.
 pub async fn serve<K: Backend>(
     web: TcpListener,
-    Api { config, limits, access, tls, quota, watchers }: Api,
+    Api { config, limits, access, tls, quota, retention, watchers }: Api,
     (backend, integrity): (Arc<K>, Arc<Integrity>),
     metrics: PrometheusHandle,
     mut ending: Receiver<bool>,
@@ -105,7 +109,7 @@ pub async fn serve<K: Backend>(
     let answers = Answers::new(&status.cluster, status.id, limits.timeout);
     let buffers = Arc::new(Buffers::new(limits.buffer_bytes));
     let bodies = Bodies { buffers: buffers.clone(), client_timeout: limits.client_timeout };
-    let context = Context { backend, config, integrity, metrics, bodies, quota, watchers };
+    let context = Context { backend, config, integrity, metrics, bodies, quota, retention, watchers };
     let server = connections::Server { router: router(context.clone()), access, tls, answers, limits, buffers };
     tokio::select! {
         () = connections::serve(web, server, end) => {}

@@ -99,9 +99,9 @@ async fn growth<K: Backend>(backend: &Arc<K>, write: &Action) -> Result<u64, Ref
         });
     }
     let mut store = backend.view().await.map_err(failure::refused)?;
-    let before = store.size();
+    let before = store.map().size();
     store.apply(write);
-    Ok(store.size().saturating_sub(before))
+    Ok(store.map().size().saturating_sub(before))
 }
 
 /// Tracks the size of the registers of the `abd` engine, tombstones included.

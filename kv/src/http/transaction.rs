@@ -116,7 +116,7 @@ pub async fn carry_out<K: Backend>(
 }
 
 async fn submit<K: Backend>(context: &Context<K>, transaction: Transaction) -> Result<Reply, Refused> {
-    let action = Action::Transact(transaction);
+    let action = context.retention.add_to(Action::Transact(transaction), context.backend.members());
     let _reservation = context.quota.admit(&context.backend, &action).await?;
     context.backend.act(action).await.map_err(failure::refused)
 }
@@ -152,6 +152,11 @@ pub fn declined(reply: Reply) -> Refused {
             let why = "the result of any earlier attempt is no longer retained: read the key before retrying, and \
              take since from a current version, such as that of GET /kv?limit=1; this attempt had no effect";
             refuse(StatusCode::GONE, why)
+        }
+        Reply::TooManyKeys => {
+            let why = "there is no room for a new Idempotency-Key: retry once older ones have expired, or raise \
+                application.idempotency_bytes; nothing was done";
+            refuse(StatusCode::INSUFFICIENT_STORAGE, why)
         }
         _ => failure::refused(Failure::Unknown),
     }

@@ -76,6 +76,8 @@ fn a_configuration_error_names_the_key() {
         (format!("{good}patience = 0.0\n"), "`connections`, `client_timeout`, "),
         (format!("{good}client_timeout = 0.0\n"), "client_timeout: must be a positive"),
         (format!("{good}quota_bytes = 0\n"), "quota_bytes"),
+        (format!("{good}idempotency_bytes = 0\n"), "idempotency_bytes"),
+        (format!("{good}idempotency_retention = 0.5\n"), "idempotency_retention: must be from 1 to"),
         (format!("{good}history_bytes = 64\n"), "history_bytes: must be at least"),
         (format!("{good}hosts = [\"kv.example:8000\"]\n"), "application.hosts"),
         (format!("{good}origins = [\"https://shop.example/\"]\n"), "application.origins"),

@@ -3,7 +3,9 @@
 use crate::http::{Answer, Client, Headers, ask};
 use crate::nodes::{Engine, Nodes};
 use crate::until;
+use std::net::SocketAddr;
 use std::thread;
+use std::time::{Duration, Instant};
 use synod::service::key_value::keyspace::ANSWERS;
 
 fn told(answer: &Answer) -> (u16, Option<&String>) {
@@ -44,13 +46,23 @@ fn a_retried_write_gets_the_same_response_and_is_applied_once() {
     }
 }
 
+/// Repeats a write of `x` with this idempotency key while the cluster is unavailable.
+fn put(address: SocketAddr, path: &str, key: &str) -> Answer {
+    let attempt = || ask(address, "PUT", path, &[("Idempotency-Key", key)], "x");
+    until("the cluster responds", || Some(attempt()).filter(|answer| ![503, 504].contains(&answer.status)))
+}
+
+fn metric(address: SocketAddr, name: &str) -> u64 {
+    let metrics = ask(address, "GET", "/metrics", &[], "").text();
+    let line = metrics.lines().find(|line| line.starts_with(name)).expect("it is exported");
+    line.rsplit(' ').next().and_then(|value| value.parse().ok()).expect("a whole number")
+}
+
 #[test]
-#[ignore = "makes 10,000 writes"]
-fn since_rejects_only_a_write_that_may_have_been_applied() {
-    let (_nodes, address) = Nodes::single(Engine::Raft);
-    let put = |path, key| ask(address, "PUT", path, &[("Idempotency-Key", key)], "x");
-    assert_eq!(ask(address, "PUT", "/kv/cold", &[], "").headers["etag"], "\"1\"");
-    assert_eq!(put("/kv/once", "a;since=1").status, 200);
+fn a_key_outlasts_ten_thousand_others_and_a_restart() {
+    let (mut nodes, address) = Nodes::single(Engine::Raft);
+    let placed = put(address, "/kv/order", "first");
+    assert_eq!(ask(address, "PUT", "/kv/order", &[], "paid").status, 200);
     thread::scope(|scope| {
         for writer in 0..50 {
             scope.spawn(move || {
@@ -63,9 +75,58 @@ fn since_rejects_only_a_write_that_may_have_been_applied() {
             });
         }
     });
-    assert_eq!(put("/kv/once", "a;since=1").status, 410);
-    let first = put("/kv/cold", "\"b\";since=1");
-    assert_eq!((first.status, told(&put("/kv/cold", "b;since=1"))), (200, told(&first)));
+    nodes.kill(0);
+    let address = nodes.resume(0);
+    assert_eq!(told(&put(address, "/kv/order", "first")), told(&placed));
+    assert_eq!(ask(address, "GET", "/kv/order", &[], "").text(), "paid");
+}
+
+#[test]
+fn a_full_table_refuses_new_keys_but_serves_retries_and_other_writes() {
+    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "idempotency_bytes = 500\n".to_string());
+    let address = nodes.addresses()[0];
+    let first = put(address, "/kv/milk", "a");
+    assert_eq!(put(address, "/kv/milk", "b").status, 200);
+    let grant = ask(address, "POST", "/leases", &[("Idempotency-Key", "d")], r#"{"seconds": 60}"#);
+    for refused in [put(address, "/kv/tea", "c"), grant] {
+        assert!(refused.status == 507 && refused.text().contains("idempotency_bytes"), "{refused:?}");
+    }
+    assert_eq!(told(&put(address, "/kv/milk", "a")), told(&first));
+    assert_eq!(ask(address, "PUT", "/kv/tea", &[("If-None-Match", "*")], "x").status, 200);
+    // Twice a key of 1 byte, and 256 bytes.
+    assert_eq!(metric(address, "synod_idempotency_bytes"), 514);
+    assert_eq!(metric(address, "synod_idempotency_limit_bytes"), 500);
+}
+
+/// Only a lower bound on the time is asserted, which no slow machine can violate.
+#[test]
+fn a_key_expires_after_its_retention_although_the_nodes_keep_restarting() {
+    for engine in [Engine::Raft, Engine::Paxos] {
+        let mut nodes = Nodes::configured(engine, 3, |_| "idempotency_retention = 3\n".to_string());
+        let mut addresses = nodes.addresses();
+        let start = Instant::now();
+        let first = put(addresses[0], "/kv/milk", "a");
+        let mut id = 0;
+        until("the key expires", || {
+            id = (id + 1) % 3;
+            nodes.kill(id);
+            addresses[id] = nodes.resume(id);
+            (told(&put(addresses[id], "/kv/milk", "a")) != told(&first)).then_some(())
+        });
+        assert!(start.elapsed() >= Duration::from_secs(3), "{engine:?}");
+    }
+}
+
+#[test]
+fn a_full_table_frees_itself_and_since_then_rejects_only_a_write_that_may_have_been_applied() {
+    let settings = |_| "idempotency_retention = 1\nidempotency_bytes = 1\n".to_string();
+    let mut nodes = Nodes::configured(Engine::Raft, 1, settings);
+    let address = nodes.addresses()[0];
+    assert_eq!(ask(address, "PUT", "/kv/cold", &[], "").headers["etag"], "\"1\"");
+    assert_eq!(put(address, "/kv/once", "a;since=1").status, 200);
+    until("the key expires", || (metric(address, "synod_idempotency_bytes") == 0).then_some(()));
+    assert_eq!(put(address, "/kv/once", "a;since=1").status, 410);
+    assert_eq!(put(address, "/kv/cold", "\"b\";since=1").status, 200);
 }
 
 #[test]

@@ -47,6 +47,33 @@ fn a_new_node_joins_old_ones_which_then_grant_a_lease() {
     assert_eq!(until("the new node serves", || read(joined, "before")), "old");
 }
 
+/// The first idempotency key after the last node's upgrade ends the possibility of a rollback.
+#[test]
+#[ignore = "needs a build of the last release"]
+fn idempotency_keys_survive_a_rollback_from_a_mixed_cluster_and_a_whole_upgrade() {
+    for engine in [Engine::Raft, Engine::Paxos] {
+        let mut nodes = Nodes::start_program(&old(), engine, 3);
+        let mut addresses = nodes.addresses();
+        let new = PathBuf::from(crate::PROGRAM);
+        let mut versions = vec![put_once(addresses[0], 0)];
+        for (id, program) in [(0, &new), (1, &new), (1, &old()), (1, &new), (2, &new), (0, &new)] {
+            nodes.stop(id);
+            nodes.program = program.clone();
+            addresses[id] = nodes.resume(id);
+            versions.push(put_once(addresses[id], versions.len()));
+            for &address in &addresses {
+                assert_eq!(Vec::from_iter((0..versions.len()).map(|key| put_once(address, key))), versions);
+            }
+        }
+    }
+}
+
+/// Writes with this idempotency key, and returns the version.
+fn put_once(address: SocketAddr, key: usize) -> String {
+    let put = || ask(address, "PUT", "/kv/order", &[("Idempotency-Key", &key.to_string())], "placed");
+    until("the node writes", || Some(put()).filter(|answer| answer.status == 200)).headers["etag"].clone()
+}
+
 fn old() -> PathBuf {
     std::env::var_os("SYNOD_OLD").expect("SYNOD_OLD must be the path of an older build").into()
 }
@@ -56,7 +83,8 @@ fn await_lease(address: SocketAddr) {
     until("the node grants a lease", || (grant().status == 200).then_some(()));
 }
 
-/// Upgrades each node of an old cluster under load, and then returns each to the old build.
+/// Upgrades each node of an old cluster under load, and then returns each to the old build. The load has no
+/// idempotency keys.
 fn roll(engine: Engine) {
     let mut nodes = Nodes::start_program(&old(), engine, 3);
     let mut addresses = nodes.addresses();

@@ -5,6 +5,7 @@
 //! the [`Output`](super::super::Output)s.
 
 use super::super::{Bytes, Command, Condition, Held, Key};
+use crate::service::idempotency::{Retention, Tick};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -59,6 +60,24 @@ pub enum Action {
         /// The new version, which should exceed every version that the old cluster issued.
         to: u64,
     },
+    /// A [`Transact`](Self::Transact) [with a retention](Self::with_retention).
+    TransactOnce {
+        /// The transaction, with its idempotency key.
+        transaction: Box<Transaction>,
+        /// How long the key is kept, and the size at which a new one is refused.
+        retention: Retention,
+    },
+    /// A [`Grant`](Self::Grant) [with a retention](Self::with_retention).
+    GrantOnce {
+        /// The idempotency key of the request.
+        identity: Identity,
+        /// The time to live (TTL), counted from each renewal, in milliseconds.
+        ttl: u64,
+        /// How long the key is kept, and the size at which a new one is refused.
+        retention: Retention,
+    },
+    /// Ages the idempotency keys, when the store's [schedule](super::Keyspace::key_schedule) asks for it.
+    Tick(Tick),
 }
 
 /// An atomic if-then-else: executes one branch if all conditions hold, and the other if any fails.
@@ -113,7 +132,7 @@ pub struct Identity {
     /// A checksum of the request, used to detect a different request with the same name.
     pub checksum: u32,
     /// A version that the store had reached before the first attempt, if the client supplied one. It lets the store
-    /// reject a retry whose cached reply may have been evicted.
+    /// reject a retry whose reply may have expired.
     pub since: Option<u64>,
 }
 
@@ -154,8 +173,10 @@ pub enum Reply {
     },
     /// A different request has used the same idempotency key. This request was not executed.
     Reused,
-    /// The reply to an earlier attempt may have been evicted from the cache. This attempt was not executed.
+    /// The reply to an earlier attempt may have expired. This attempt was not executed.
     Forgotten,
+    /// The idempotency key is new, and the others fill their [limit](Retention::bytes). The request was not executed.
+    TooManyKeys,
 }
 
 /// The result of a transaction.
@@ -179,6 +200,31 @@ pub struct Unmet {
 }
 
 impl Action {
+    /// Returns the idempotency key of the action, if it has one.
+    pub fn identity(&self) -> Option<&Identity> {
+        match self {
+            Action::Transact(Transaction { identity, .. }) | Action::Grant { identity, .. } => identity.as_ref(),
+            Action::TransactOnce { transaction, .. } => transaction.identity.as_ref(),
+            Action::GrantOnce { identity, .. } => Some(identity),
+            _ => None,
+        }
+    }
+
+    /// Makes the store keep the idempotency key of a transaction or a grant for this retention. Any other action is
+    /// returned unchanged. Synod 0.1.1 cannot decode the result.
+    ///
+    /// A key without a retention gets that of the last action that had one. Before the first such action, the store
+    /// keeps only the last [`ANSWERS`](super::ANSWERS) keys.
+    pub fn with_retention(self, retention: Retention) -> Self {
+        match self {
+            Action::Transact(transaction) if transaction.identity.is_some() => {
+                Action::TransactOnce { transaction: transaction.into(), retention }
+            }
+            Action::Grant { identity: Some(identity), ttl } => Action::GrantOnce { identity, ttl, retention },
+            other => other,
+        }
+    }
+
     /// Returns `true` if the action is read-only.
     pub fn changes_nothing(&self) -> bool {
         match self {

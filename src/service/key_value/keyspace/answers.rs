@@ -1,83 +1,151 @@
-//! The reply cache for requests with an idempotency key. A retry gets the first attempt's reply and is not executed.
+//! The replies to requests with an idempotency key. A retry gets the first attempt's reply and is not executed.
 //!
 //! A client that gets no response cannot know whether its request was executed, so it retries, possibly at another
-//! node. The store caches the last [`ANSWERS`] replies. Once a reply is evicted, a retry looks like a new request. The
-//! store still rejects it if the client supplied a version that the store had reached before the first attempt.
+//! node. The store keeps each reply in a [`Table`] for its whole retention. After that a retry looks like a new
+//! request. The store still rejects it if the client supplied a version that the store had reached before the first
+//! attempt.
+//!
+//! Until the first action with a [`Retention`], the store behaves as Synod 0.1.1 does, and has its snapshots: the
+//! replies are numbered, and each one expires the one that is [`ANSWERS`] earlier.
 
 use super::action::{Identity, Reply};
-use imbl::OrdMap;
+use super::{Beside, CHUNK};
+use crate::service::idempotency::{Record, Retention, Table, Tick, Weight};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// The number of replies that are cached for deduplication.
+/// The number of replies that a store keeps until it applies an action with a [`Retention`].
 pub const ANSWERS: usize = 10_000;
 
-/// The replies, by the names of their requests.
+/// The size of the replies in one part of a snapshot, in bytes.
+const PART_BYTES: u64 = 256 << 10;
+
+/// The replies, by the names of their requests. The index of a record is the version that the store had reached.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Answers {
-    given: OrdMap<Arc<str>, Answer>,
-    /// The idempotency keys, in the order of their replies.
-    names: OrdMap<u64, Arc<str>>,
-    /// The highest store version of any evicted reply.
+    table: Table<Arc<str>, Answer>,
+    /// That of the last action that had one. The table has a clock exactly if this is set.
+    retention: Option<Retention>,
+    /// The highest store version of any expired reply.
     forgotten: Option<u64>,
 }
 
-/// A cached reply to a request with an idempotency key.
+/// The reply to a request with an idempotency key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Answer {
+    /// The checksum of the request.
+    checksum: u32,
+    reply: Reply,
+}
+
+/// A reply in the snapshot of a store that has no [`Retention`].
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct NumberedAnswer {
     /// The position of the reply in the order of all replies.
     number: u64,
-    /// The checksum of the request.
     checksum: u32,
     /// The version that the store had reached when the reply was given.
     version: u64,
     reply: Reply,
 }
 
+impl Weight for Arc<str> {
+    fn weight(&self) -> u64 {
+        self.len() as u64
+    }
+}
+
+impl Weight for Answer {
+    /// A kept reply has no values. Its weight decides which keys are refused, so it must be the same in every build.
+    fn weight(&self) -> u64 {
+        56
+    }
+}
+
 impl Answers {
-    /// The reply to a request that must not be executed, because it was executed before or may have been.
-    pub fn find(&self, identity: &Identity) -> Option<Reply> {
-        match self.given.get(&identity.name) {
-            Some(answer) if answer.checksum == identity.checksum => Some(answer.reply.clone()),
-            Some(_) => Some(Reply::Reused),
-            None => {
-                let may_be_forgotten = |since| self.forgotten.is_some_and(|forgotten| since <= forgotten);
-                identity.since.is_some_and(may_be_forgotten).then_some(Reply::Forgotten)
+    pub fn table(&self) -> &Table<Arc<str>, Answer> {
+        &self.table
+    }
+
+    /// Sets the retention of the next replies. The first one also covers the replies that the store has by then.
+    pub fn set_retention(&mut self, retention: Retention) {
+        if self.retention.replace(retention).is_none() {
+            let numbered = std::mem::take(&mut self.table);
+            self.table.start(0, retention.millis());
+            for (name, record) in numbered.iter() {
+                self.table.keep(name.clone(), record.index, record.output.clone(), retention.millis());
             }
         }
+        self.remove_expired();
     }
 
-    /// Adds a reply that was given at this version, and forgets the oldest if there are too many.
-    pub fn keep(&mut self, identity: &Identity, version: u64, reply: Reply) {
-        let number = self.names.get_max().map_or(0, |(last, _)| last + 1);
-        self.put(identity.name.clone(), Answer { number, checksum: identity.checksum, version, reply });
-        while self.names.len() > ANSWERS
-            && let Some((number, name)) = self.names.get_min().cloned()
-        {
-            self.names.remove(&number);
-            let oldest = self.given.remove(&name).map(|answer| answer.version);
-            self.forgotten = self.forgotten.max(oldest);
+    pub fn tick(&mut self, tick: Tick) {
+        self.table.tick(tick);
+        self.remove_expired();
+    }
+
+    /// The reply to a request that must not be executed: it was executed before, may have been, or cannot be kept.
+    pub fn find(&self, identity: &Identity) -> Option<Reply> {
+        let may_be_forgotten = |since| self.forgotten.is_some_and(|forgotten| since <= forgotten);
+        let is_full = self.retention.is_some_and(|retention| self.table.bytes() >= retention.bytes);
+        match self.table.get(&identity.name).map(|record| &record.output) {
+            Some(answer) if answer.checksum == identity.checksum => Some(answer.reply.clone()),
+            Some(_) => Some(Reply::Reused),
+            None if identity.since.is_some_and(may_be_forgotten) => Some(Reply::Forgotten),
+            None => is_full.then_some(Reply::TooManyKeys),
         }
     }
 
-    /// All replies, for a snapshot.
-    pub fn iter(&self) -> impl Iterator<Item = (&Arc<str>, &Answer)> {
-        self.given.iter()
+    /// Adds a reply that was given at this version.
+    pub fn keep(&mut self, identity: &Identity, version: u64, reply: Reply) {
+        let name = identity.name.clone();
+        let answer = Answer { checksum: identity.checksum, reply };
+        if let Some(retention) = self.retention {
+            return self.table.keep(name, version, answer, retention.millis());
+        }
+        let number = self.table.last_expiry().map_or(0, |last| last + 1);
+        self.table.insert(name, Record { index: version, expires: number, output: answer });
+        if let Some(oldest) = number.checked_sub(ANSWERS as u64) {
+            self.forgotten = self.forgotten.max(self.table.remove_until(oldest));
+        }
     }
 
-    /// The latest version at which a forgotten reply was given, for a snapshot.
-    pub fn forgotten(&self) -> Option<u64> {
-        self.forgotten
+    /// Returns the parts of a snapshot.
+    pub fn parts(&self) -> Box<dyn Iterator<Item = Beside> + Send> {
+        let forgotten = Beside::Forgotten(self.forgotten);
+        if let Some((retention, clock)) = self.retention.zip(self.table.clock()) {
+            let head = [forgotten, Beside::Retention(retention, clock)];
+            return Box::new(head.into_iter().chain(self.table.chunks(PART_BYTES).map(Beside::Retained)));
+        }
+        let numbered = Vec::from_iter(self.table.iter().map(|(name, record)| {
+            let Answer { checksum, reply } = record.output.clone();
+            (name.clone(), NumberedAnswer { number: record.expires, checksum, version: record.index, reply })
+        }));
+        let mut parts = vec![forgotten];
+        parts.extend(numbered.chunks(CHUNK).map(|some| Beside::Answers(some.to_vec())));
+        Box::new(parts.into_iter())
     }
 
-    /// Takes over a reply from a snapshot.
-    pub fn put(&mut self, name: Arc<str>, answer: Answer) {
-        self.names.insert(answer.number, name.clone());
-        self.given.insert(name, answer);
+    /// Takes over one of the [parts](Self::parts) of a snapshot.
+    pub fn restore(&mut self, part: &Beside) {
+        match part {
+            Beside::Forgotten(version) => self.forgotten = *version,
+            Beside::Answers(some) => {
+                for (name, NumberedAnswer { number, checksum, version, reply }) in some.iter().cloned() {
+                    let output = Answer { checksum, reply };
+                    self.table.insert(name, Record { index: version, expires: number, output });
+                }
+            }
+            Beside::Retention(retention, clock) => {
+                self.retention = Some(*retention);
+                self.table.restore_clock(*clock);
+            }
+            Beside::Retained(some) => some.iter().cloned().for_each(|(name, record)| self.table.insert(name, record)),
+            Beside::Leases(_) | Beside::Ends(_) | Beside::Restored => {}
+        }
     }
 
-    /// Takes over from a snapshot which replies are forgotten.
-    pub fn forget(&mut self, version: Option<u64>) {
-        self.forgotten = version;
+    fn remove_expired(&mut self) {
+        self.forgotten = self.forgotten.max(self.table.remove_expired());
     }
 }

@@ -11,7 +11,7 @@ mod restored;
 mod tests;
 
 pub use action::{Action, Branch, Change, Identity, Reply, Requirement, Transacted, Transaction, Unmet};
-pub use answers::{ANSWERS, Answer};
+pub use answers::{ANSWERS, Answer, NumberedAnswer};
 pub use history::{Changed, Changes, Gone, HISTORY};
 pub use leases::{KEYS, LEASES, Lease, Term};
 pub use portion::{Beside, Portion};
@@ -19,6 +19,7 @@ pub use portion::{Beside, Portion};
 use super::held::weight;
 use super::{Bytes, Condition, Held, Key, KeyValue};
 use crate::consensus::replicated_log::StateMachine;
+use crate::service::idempotency::Schedule;
 use answers::Answers;
 use history::History;
 pub(crate) use leases::Leases;
@@ -154,6 +155,16 @@ impl Keyspace {
         self.leases.get(number)
     }
 
+    /// Returns the size of the idempotency keys with their replies. Each counts as its length and 256 bytes.
+    pub fn key_bytes(&self) -> u64 {
+        self.answers.table().bytes()
+    }
+
+    /// Returns when the idempotency keys need their next [`Action::Tick`]. Without ticks they never expire.
+    pub fn key_schedule(&self) -> Option<Schedule> {
+        self.answers.table().schedule()
+    }
+
     fn write(&mut self, key: &Key, value: Option<&Bytes>, condition: Condition) -> Reply {
         let version = self.map.get(key).map(|held| held.version);
         if !condition.is_met(version) {
@@ -246,35 +257,42 @@ impl Keyspace {
     }
 
     /// Returns the snapshot parts for all state other than the keys.
-    fn beside(&self) -> Vec<Beside> {
-        if !self.is_extended {
-            return Vec::new();
-        }
-        let answers: Vec<_> = self.answers.iter().map(|(name, answer)| (name.clone(), answer.clone())).collect();
+    fn beside(&self) -> impl Iterator<Item = Beside> + Send + use<> {
         let term = |(lease, found): (u64, &Lease)| Term { lease, ttl: found.ttl, renewals: found.renewals };
         let leases: Vec<_> = self.leases.iter().map(term).collect();
         let ends: Vec<_> = self.leases.keys().map(|(key, lease)| (key.clone(), lease)).collect();
-        let mut beside = vec![Beside::Forgotten(self.answers.forgotten())];
-        beside.extend(answers.chunks(CHUNK).map(|some| Beside::Answers(some.to_vec())));
+        let mut beside = Vec::new();
         beside.extend(leases.chunks(CHUNK).map(|some| Beside::Leases(some.to_vec())));
         beside.extend(ends.chunks(CHUNK).map(|some| Beside::Ends(some.to_vec())));
         beside.extend(self.awaits_advance.then_some(Beside::Restored));
-        beside
+        self.answers.parts().chain(beside)
     }
 
     /// Restores a snapshot part that has no keys.
     fn take_up(&mut self, beside: &Beside) {
         self.is_extended = true;
         match beside {
-            Beside::Forgotten(version) => self.answers.forget(*version),
-            Beside::Answers(some) => {
-                some.iter().for_each(|(name, answer)| self.answers.put(name.clone(), answer.clone()));
+            Beside::Forgotten(_) | Beside::Answers(_) | Beside::Retention(..) | Beside::Retained(_) => {
+                self.answers.restore(beside);
             }
             Beside::Leases(some) => some.iter().for_each(|term| self.leases.add(*term)),
             Beside::Ends(some) => some.iter().for_each(|(key, lease)| self.leases.attach(key, Some(*lease))),
             Beside::Restored => self.awaits_advance = true,
         }
     }
+}
+
+/// Returns the approximate size of a transaction's conditions, changes and reads, in bytes.
+fn weight_of_steps(transaction: &Transaction) -> u64 {
+    let branches = [&transaction.then, &transaction.otherwise];
+    let gets = branches.iter().flat_map(|branch| &branch.gets).map(|key| weight(key, &[]));
+    let changes = branches.iter().flat_map(|branch| &branch.changes);
+    let changes = changes.map(|change| weight(&change.key, change.value.as_deref().unwrap_or(&[])));
+    let conditions = transaction.conditions.iter().map(|(key, requirement)| match requirement {
+        Requirement::Value(value) => weight(key, value),
+        Requirement::OneOf(versions) | Requirement::NoneOf(versions) => weight(key, &[]) + versions.len() as u64,
+    });
+    gets.chain(changes).chain(conditions).sum()
 }
 
 impl StateMachine for Keyspace {
@@ -294,6 +312,18 @@ impl StateMachine for Keyspace {
             Action::Renew { lease } => self.once(None, |store| store.leases.renew(*lease)),
             Action::End { lease, renewals } => self.once(None, |store| store.end(*lease, *renewals)),
             Action::Advance { to } => self.advance(*to),
+            Action::TransactOnce { transaction, retention } => {
+                self.answers.set_retention(*retention);
+                self.once(transaction.identity.as_ref(), |store| store.transact(transaction))
+            }
+            Action::GrantOnce { identity, ttl, retention } => {
+                self.answers.set_retention(*retention);
+                self.once(Some(identity), |store| store.grant(*ttl))
+            }
+            Action::Tick(tick) => {
+                self.answers.tick(*tick);
+                Reply::Done { version: self.map.version() }
+            }
         }
     }
 
@@ -307,31 +337,20 @@ impl StateMachine for Keyspace {
 
     /// The approximate size of an action, in bytes.
     fn weight(action: &Action) -> u64 {
-        let identity = |identity: &Option<Identity>| identity.as_ref().map_or(0, |identity| identity.name.len() as u64);
+        let identity = || action.identity().map_or(0, |identity| identity.name.len() as u64);
         match action {
             Action::Get { key } | Action::Delete { key, .. } => weight(key, &[]),
             Action::Put { key, value, .. } => weight(key, value),
-            Action::Transact(transaction) => {
-                let branches = [&transaction.then, &transaction.otherwise];
-                let gets = branches.iter().flat_map(|branch| &branch.gets).map(|key| weight(key, &[]));
-                let changes = branches.iter().flat_map(|branch| &branch.changes);
-                let changes = changes.map(|change| weight(&change.key, change.value.as_deref().unwrap_or(&[])));
-                let conditions = transaction.conditions.iter().map(|(key, requirement)| match requirement {
-                    Requirement::Value(value) => weight(key, value),
-                    Requirement::OneOf(versions) | Requirement::NoneOf(versions) => {
-                        weight(key, &[]) + versions.len() as u64
-                    }
-                });
-                gets.chain(changes).chain(conditions).sum::<u64>() + identity(&transaction.identity) + 1
-            }
-            Action::Grant { identity: name, .. } => identity(name) + 1,
-            Action::Renew { .. } | Action::End { .. } | Action::Advance { .. } => 1,
+            Action::Transact(transaction) => weight_of_steps(transaction) + identity() + 1,
+            Action::TransactOnce { transaction, .. } => weight_of_steps(transaction) + identity() + 1,
+            Action::Grant { .. } | Action::GrantOnce { .. } => identity() + 1,
+            Action::Renew { .. } | Action::End { .. } | Action::Advance { .. } | Action::Tick(_) => 1,
         }
     }
 
-    /// The approximate size of all keys with their values, in bytes.
+    /// The approximate size of all keys with their values, and of the kept replies, in bytes. Snapshots have both.
     fn size(&self) -> u64 {
-        self.map.size()
+        self.map.size() + self.key_bytes()
     }
 
     fn snapshot(&self) -> Vec<Portion> {
@@ -340,7 +359,8 @@ impl StateMachine for Keyspace {
 
     fn parts(&self) -> Box<dyn Iterator<Item = Portion> + Send> {
         let keys = self.map.parts().map(Portion::Keys);
-        Box::new(keys.chain(self.beside().into_iter().map(Portion::Beside)))
+        let beside = self.is_extended.then(|| self.beside());
+        Box::new(keys.chain(beside.into_iter().flatten().map(Portion::Beside)))
     }
 
     fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p Portion>) {

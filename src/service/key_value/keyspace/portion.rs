@@ -6,8 +6,9 @@
 
 use super::super::Key;
 use super::super::Part;
-use super::answers::Answer;
+use super::answers::{Answer, NumberedAnswer};
 use super::leases::Term;
+use crate::service::idempotency::{Clock, Record, Retention};
 use serde::de::{Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde::ser::SerializeStruct;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -29,14 +30,18 @@ pub enum Portion {
 pub enum Beside {
     /// The newest version whose cached reply has been evicted, if any.
     Forgotten(Option<u64>),
-    /// Cached replies, by idempotency key.
-    Answers(Vec<(Arc<str>, Answer)>),
+    /// The replies of a store that has no retention, by idempotency key.
+    Answers(Vec<(Arc<str>, NumberedAnswer)>),
     /// Leases.
     Leases(Vec<Term>),
     /// Keys with the IDs of the leases that they are attached to. In a snapshot, these parts follow the leases.
     Ends(Vec<(Key, u64)>),
     /// The store [awaits](super::Keyspace::awaits_advance) a new version.
     Restored,
+    /// The last retention of idempotency keys, and the clock on which they expire.
+    Retention(Retention, Clock),
+    /// The replies of a store that has a retention, by idempotency key.
+    Retained(Vec<(Arc<str>, Record<Answer>)>),
 }
 
 /// The number of writes in a part without keys, which no store reaches.

@@ -2,8 +2,10 @@
 
 use super::super::{Command, Output};
 use super::*;
+use crate::service::idempotency::{Retention, Tick};
 use proptest::prelude::*;
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 const KEYS_OF_TESTS: [&str; 3] = ["a", "b", "c"];
 
@@ -54,11 +56,69 @@ fn a_retry_with_a_since_version_is_rejected_once_its_reply_may_be_evicted() {
     }
     assert_eq!(store.apply(&ask("1", Some(0))), done(1), "the oldest that is known");
     store.apply(&ask("new", None));
-    assert_eq!(store.answers.iter().count(), ANSWERS);
+    assert_eq!(store.answers.table().iter().count(), ANSWERS);
     assert_eq!(store.apply(&ask("1", Some(0))), Reply::Forgotten);
     assert_eq!(store.apply(&ask("2", Some(1))), done(2));
     let version = store.map.version();
     assert_eq!(store.apply(&ask("newer", Some(version))), done(version + 1), "it cannot have been asked before");
+}
+
+/// A write of its own name to `a`, whose key is kept for ten seconds.
+fn retained(name: &str, limit_bytes: u64) -> Action {
+    named(name, put("a", name)).with_retention(Retention::new(Duration::from_secs(10), limit_bytes))
+}
+
+fn pass_seconds(store: &mut Keyspace, seconds: std::ops::Range<u64>) {
+    seconds.for_each(|second| _ = store.apply(&Action::Tick(Tick { from: second * 1000, millis: 1000 })));
+}
+
+fn through_snapshot(store: &Keyspace) -> Keyspace {
+    let mut restored = Keyspace::default();
+    restored.restore(store.snapshot().iter());
+    assert!(restored == *store);
+    restored
+}
+
+#[test]
+fn the_first_retention_ends_the_evictions_and_covers_the_earlier_keys() {
+    let mut store = Keyspace::default();
+    for number in 0..=ANSWERS {
+        store.apply(&named(&format!("old {number}"), put("a", "1")));
+    }
+    store = through_snapshot(&store);
+    store.apply(&named("last", put("a", "1")));
+    assert!(store.key_schedule().is_none(), "Synod 0.1.1 cannot decode a tick");
+    assert_eq!(store.answers.table().iter().count(), ANSWERS);
+
+    let first = store.apply(&retained("first", u64::MAX));
+    for number in 0..=ANSWERS {
+        // A node that has not heard of the feature's start still proposes this form.
+        store.apply(&named(&format!("new {number}"), put("a", "1")));
+    }
+    pass_seconds(&mut store, 0..5);
+    store = through_snapshot(&store);
+    pass_seconds(&mut store, 5..10);
+    assert_eq!(store.apply(&retained("old 2", u64::MAX)), done(3));
+    assert_eq!(store.apply(&retained("first", u64::MAX)), first);
+    pass_seconds(&mut store, 10..40);
+    assert_eq!((store.key_bytes(), store.key_schedule()), (0, None));
+}
+
+#[test]
+fn a_full_table_refuses_new_keys_and_answers_retries_until_they_expire() {
+    let mut store = Keyspace::default();
+    assert_eq!(["a", "b"].map(|name| store.apply(&retained(name, 514))), [done(1), done(2)]);
+    assert_eq!(["c", "a"].map(|name| store.apply(&retained(name, 514))), [Reply::TooManyKeys, done(1)]);
+    let identity = Some(Identity { name: "lease".into(), checksum: 0, since: None });
+    let grant = Action::Grant { identity, ttl: 5 }.with_retention(Retention::new(Duration::from_secs(10), 514));
+    assert_eq!(store.apply(&grant), Reply::TooManyKeys);
+    assert_eq!(store.apply(&Action::Transact(put("a", "without a key"))), done(3));
+    pass_seconds(&mut store, 0..11);
+    assert_eq!([store.apply(&grant), store.apply(&grant)], [const { Reply::Leased { lease: 4, ttl: 5 } }; 2]);
+
+    let identity = Some(Identity { name: "a".into(), checksum: 7, since: Some(0) });
+    let late = Action::Transact(Transaction { identity, ..put("a", "a") });
+    assert_eq!(store.apply(&late.with_retention(Retention::DEFAULT)), Reply::Forgotten);
 }
 
 #[test]
@@ -352,12 +412,23 @@ mod written {
         }
     }
 
+    /// Synod 0.1.1 installs these snapshots during a rolling upgrade.
+    #[test]
+    fn a_reply_without_a_retention_keeps_its_encoding() {
+        let mut store = Keyspace::default();
+        store.apply(&named("k", put("a", "1")));
+        let parts = Vec::from_iter(store.answers.parts().map(|part| to_vec(&part).expect("it can be written")));
+        assert_eq!(parts, [&[0, 0][..], &[1, 1, 1, b'k', 0, 7, 1, 3, 0, 1, 0]]);
+    }
+
     #[test]
     fn earlier_releases_reject_new_snapshot_parts_instead_of_misreading_them() {
         let mut store = Keyspace::default();
         store.apply(&Action::Grant { identity: None, ttl: 5 });
         store.apply(&named("first", put("a", "1")));
-        let parts = store.snapshot();
+        let mut parts = store.snapshot();
+        store.apply(&retained("second", u64::MAX));
+        parts.extend(store.snapshot());
         assert!(parts.len() > 2);
         for part in parts {
             let bytes = to_vec(&part).expect("it can be written");
