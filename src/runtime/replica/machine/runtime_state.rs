@@ -49,7 +49,7 @@ impl RuntimeState {
         invocation: Invocation<'_>,
     ) -> Result<Effect<S::Output>, MachineError> {
         let Some(envelope) = invocation.envelope else { return self.run(machine, invocation).map(Effect::Applied) };
-        // The clock continues from the time, so earlier keys keep what they have left. This date no longer counts.
+        // The clock continues from the previous time, so earlier keys keep what they have left, whatever this date is.
         if let Request::Keyed(keyed) = &envelope.request {
             self.keys.start(self.time, keyed.retention_millis);
         }

@@ -17,7 +17,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 #[non_exhaustive]
 pub struct Entry<C> {
     /// The [index](super::Context::index) of the command, which is the same on every replica.
-    /// The stream leaves out a retry with a known [key](super::Replica::propose_with_key), which takes an index too.
+    /// [Keys](super::Replica::propose_with_key) and locks take indices too, which the stream leaves out.
     pub index: u64,
     /// The command.
     pub command: C,
