@@ -26,7 +26,7 @@ use synod::consensus::raft::{
 };
 use synod::event::processes;
 use synod::runtime::store::disk::create_file;
-use synod::service::key_value::keyspace::Keyspace;
+use synod::service::key_value::keyspace::{Beside, Keyspace, Portion};
 use synod::service::key_value::{Command, Condition, KeyValue};
 
 /// Saves the keys of a running cluster, or of a stopped node, in a new file.
@@ -38,18 +38,18 @@ pub fn save(args: &Backup, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     if file.exists() {
         return Err(wrong(&"the file already exists; choose another name"));
     }
-    let (Copy { cluster, store }, source) = match (&args.at, &args.config) {
+    let (cluster, store, source) = match (&args.at, &args.config) {
         (Some(at), _) => {
             let bytes = block_on(client::backup(at))?;
             let copy = backup_file::read(&bytes).map_err(|error| wrong(&error))?;
             write(file, [bytes]).map_err(|error| wrong(&error))?;
-            (copy, String::new())
+            (copy.cluster, copy.store, String::new())
         }
         (None, Some(config)) => {
             let settings = Settings::load(config)?;
             let (Salvaged { store, position }, node) = (salvage::read(&settings)?, settings.node);
             write(file, backup_file::sections(&node.cluster, &store)).map_err(|error| wrong(&error))?;
-            (Copy { cluster: node.cluster, store }, format!("; the log of node {} ends at {position}", node.id))
+            (node.cluster, store.lasting(), format!("; the log of node {} ends at {position}", node.id))
         }
         (None, None) => return Err(Refusal("pass --endpoint HOST:PORT or --config FILE".to_string())),
     };
@@ -69,7 +69,7 @@ pub fn restore(args: &Restore, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     let wrong = |error: &dyn Display| Refusal(format!("{}: {error}", args.file.display()));
     let mut bytes = Vec::new();
     File::open(&args.file).and_then(|mut file| file.read_to_end(&mut bytes)).map_err(|error| wrong(&error))?;
-    let Copy { cluster, store } = backup_file::read(&bytes).map_err(|error| wrong(&error))?;
+    let Copy { cluster, store, replies } = backup_file::read(&bytes).map_err(|error| wrong(&error))?;
     if settings.engine == Engine::Abd {
         return Err(Refusal(format!(
             "{}: application.engine: abd cannot restore a backup; use raft or paxos",
@@ -86,8 +86,9 @@ pub fn restore(args: &Restore, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     if store.version() >= first_version() {
         return Err(wrong(&"this machine's clock is earlier than the backup, so versions would repeat; set the clock"));
     }
-    let (keys, founders, origin) = (keys(&store), settings.node.addresses.len(), Origin::of(&store));
-    let (beginning, members) = (beginning(store, founders), || Ok((block_on(found(&settings))?, Some(origin))));
+    let (keys, founders, origin) = (keys(&store), settings.node.addresses.len(), Origin::of(&store, &replies));
+    let (beginning, members) =
+        (beginning(store, replies, founders), || Ok((block_on(found(&settings))?, Some(origin))));
     if settings.engine == Engine::Paxos {
         create::<PaxosLog>(&settings, Some(&beginning.into()), members)?;
     } else {
@@ -104,6 +105,7 @@ pub fn restore(args: &Restore, out: &mut Output<'_>) -> Result<Exit, Refusal> {
 /// Returns the initial storage of a server with these keys, in a cluster of `founders` nodes.
 fn beginning(
     mut store: KeyValue,
+    replies: Vec<Beside>,
     founders: usize,
 ) -> <<RaftLog as Backend>::Actor as synod::stateright::actor::Actor>::Storage {
     // The members of the old cluster are not those of the new one.
@@ -111,7 +113,8 @@ fn beginning(
     let configuration = Configuration::new(processes(founders).collect()).expect("a configuration names its own node");
     let last = Position { term: 1, index: 1 };
     let header = Header { last, configuration, sessions: Sessions::default() };
-    let snapshot = Snapshot::new(header, Keyspace::restored(store).parts().map(Piece::Machine));
+    let parts = Keyspace::restored(store).parts().chain(replies.into_iter().map(Portion::Beside));
+    let snapshot = Snapshot::new(header, parts.map(Piece::Machine));
     Durable {
         incarnation: 0,
         ballot: Ballot { term: last.term, vote: None },

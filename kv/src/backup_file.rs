@@ -4,19 +4,23 @@
 //! | --- | --- |
 //! | 13 | `synod backup\n` |
 //! | 4 | the format version |
-//! | … | sections: the [`Head`], then the parts of the store |
+//! | … | sections: the [`Head`], the parts of the store, and in format 2 the replies |
 //!
 //! A section consists of the length of its content (4 bytes), the content encoded with postcard, and a checksum of both
 //! (4 bytes). Integers are little-endian.
 
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use synod::consensus::raft::StateMachine;
+use synod::service::key_value::keyspace::{Beside, Keyspace, Portion};
 use synod::service::key_value::{KeyValue, Part};
 
 const MAGIC: &[u8] = b"synod backup\n";
 
-/// The number of the format that this version writes, and the only one that it knows.
+/// The format of a backup without replies, which Synod 0.1.1 can restore.
 const FORMAT: u32 = 1;
+
+/// The format in which sections with the replies to idempotency keys follow. A section with `None` ends them.
+const WITH_REPLIES: u32 = 2;
 
 /// The header of a backup.
 #[derive(Debug, Serialize, Deserialize)]
@@ -34,14 +38,26 @@ pub struct Copy {
     pub cluster: String,
     /// All keys.
     pub store: KeyValue,
+    /// The parts of a snapshot that have the idempotency keys.
+    pub replies: Vec<Beside>,
 }
 
-/// Encodes a backup file, one section at a time.
-pub fn sections(cluster: &str, store: &KeyValue) -> impl Iterator<Item = Vec<u8>> + Send + use<> {
-    let parts = store.snapshot();
+/// Encodes a backup file, one section at a time. Leases are valid only in their cluster, so their keys are omitted.
+pub fn sections(cluster: &str, store: &Keyspace) -> impl Iterator<Item = Vec<u8>> + Send + use<> {
+    let parts = store.lasting().snapshot();
+    let replies = store.key_schedule().map(|_| store.parts().filter_map(with_replies).map(Some).chain([None]));
+    let format = if replies.is_some() { WITH_REPLIES } else { FORMAT };
     let head = Head { cluster: cluster.to_owned(), parts: parts.len() as u64 };
-    let beginning = [MAGIC, &FORMAT.to_le_bytes(), &section(&head)].concat();
-    std::iter::once(beginning).chain(parts.into_iter().map(|part| section(&part)))
+    let beginning = [MAGIC, &format.to_le_bytes(), &section(&head)].concat();
+    let replies = replies.into_iter().flatten().map(|part| section(&part));
+    std::iter::once(beginning).chain(parts.into_iter().map(|part| section(&part))).chain(replies)
+}
+
+fn with_replies(part: Portion) -> Option<Beside> {
+    match part {
+        Portion::Beside(part @ (Beside::Forgotten(_) | Beside::Retention(..) | Beside::Retained(_))) => Some(part),
+        _ => None,
+    }
 }
 
 /// Decodes and verifies a whole backup file.
@@ -49,20 +65,26 @@ pub fn read(file: &[u8]) -> Result<Copy, String> {
     let rest = file.strip_prefix(MAGIC).ok_or("not a Synod backup file")?;
     let (format, mut rest) = rest.split_first_chunk().ok_or(CUT)?;
     let format = u32::from_le_bytes(*format);
-    if format != FORMAT {
-        return Err(format!("the backup format is {format}, but this version supports only format {FORMAT}"));
+    if ![FORMAT, WITH_REPLIES].contains(&format) {
+        return Err(format!("the backup format is {format}, but this version supports at most {WITH_REPLIES}"));
     }
     let Head { cluster, parts } = next(&mut rest)?;
     let mut read: Vec<Part> = Vec::new();
     for _ in 0..parts {
         read.push(next(&mut rest)?);
     }
+    let mut replies = Vec::new();
+    while format == WITH_REPLIES
+        && let Some(part) = next(&mut rest)?
+    {
+        replies.push(part);
+    }
     if !rest.is_empty() {
         return Err("unexpected data after the end of the backup".to_string());
     }
     let mut store = KeyValue::default();
     store.restore(read.iter());
-    Ok(Copy { cluster, store })
+    Ok(Copy { cluster, store, replies })
 }
 
 const CUT: &str = "the backup is truncated";
@@ -100,11 +122,11 @@ mod tests {
     use super::*;
     use synod::service::key_value::{Bytes, Command, Condition};
 
-    fn store(keys: usize) -> KeyValue {
-        let mut store = KeyValue::default();
+    fn store(keys: usize) -> Keyspace {
+        let mut store = Keyspace::default();
         for key in 0..keys {
             let (key, value) = (key.to_string().into(), Bytes::from(vec![key as u8; 700_000]));
-            store.apply(&Command::Put { key, value, condition: Condition::Always });
+            store.apply(&Command::Put { key, value, condition: Condition::Always }.into());
         }
         store
     }
@@ -113,7 +135,10 @@ mod tests {
     fn a_backup_round_trips() {
         for keys in [0, 1, 5] {
             let file: Vec<u8> = sections("shop", &store(keys)).flatten().collect();
-            assert_eq!(read(&file), Ok(Copy { cluster: "shop".to_string(), store: store(keys) }));
+            assert_eq!(
+                read(&file),
+                Ok(Copy { cluster: "shop".to_string(), store: store(keys).lasting(), replies: vec![] })
+            );
         }
     }
 
@@ -123,7 +148,7 @@ mod tests {
         let file = b"synod backup\n\x01\0\0\0\x07\0\0\0\x05synod\x01\x01\xe4\x14\x87\"\0\0\0\x04\x02\
             \tbreakfast\x01\x04milk\x08\
             greeting\x03\x05helloq\xeeq\xc9";
-        let Copy { cluster, store } = read(file).expect("it is whole");
+        let Copy { cluster, store, .. } = read(file).expect("it is whole");
         let value = |key: &str| store.get(key).map(|held| (held.version, held.value.to_vec()));
         assert_eq!((cluster.as_str(), store.len(), store.version()), ("synod", 2, 4));
         assert_eq!(value("breakfast"), Some((1, b"milk".to_vec())));
@@ -146,7 +171,7 @@ mod tests {
         }
         refused(&[&file[..], b"x"].concat(), "unexpected data");
         let mut later = file;
-        later[MAGIC.len()] = 2;
-        refused(&later, "format is 2");
+        later[MAGIC.len()] = 3;
+        refused(&later, "format is 3");
     }
 }

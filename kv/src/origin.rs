@@ -10,6 +10,7 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::Path;
 use synod::service::key_value::KeyValue;
+use synod::service::key_value::keyspace::Beside;
 use tempfile::NamedTempFile;
 
 /// The name of the file in the data directory.
@@ -20,14 +21,17 @@ const FILE: &str = "synod.origin";
 pub struct Origin {
     /// The store's version when the backup was taken.
     version: u64,
-    /// The [digest] of its keys.
+    /// The [digest] of its keys, continued over the replies to its idempotency keys.
     digest: u32,
 }
 
 impl Origin {
-    /// Returns the origin of a cluster that is restored with these keys.
-    pub fn of(store: &KeyValue) -> Self {
-        Origin { version: store.version(), digest: digest(store) }
+    /// Returns the origin of a cluster that is restored with these keys and replies.
+    pub fn of(store: &KeyValue, replies: &[Beside]) -> Self {
+        // Replies come and go without a new version, and nodes with other ones would apply a retry differently.
+        let mut hasher = crc32fast::Hasher::new_with_initial(digest(store));
+        replies.iter().for_each(|part| hasher.update(&postcard::to_vec(part).expect("it was read from a backup")));
+        Origin { version: store.version(), digest: hasher.finalize() }
     }
 
     /// Reads the origin of the node with this data directory.

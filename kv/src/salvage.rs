@@ -10,14 +10,14 @@ use super::refusal;
 use crate::exit::Refusal;
 use synod::consensus::multi_paxos::Acceptor;
 use synod::runtime::store::disk::Fault;
-use synod::service::key_value::{KeyValue, paxos_server};
+use synod::service::key_value::keyspace::Keyspace;
+use synod::service::key_value::paxos_server;
 use synod::stateright::actor::{Actor, Id};
 use synod::step;
 
 /// The contents of a node's data directory.
 pub struct Salvaged {
-    /// The keys that have no lease.
-    pub store: KeyValue,
+    pub store: Keyspace,
     /// The end of the log, in words, by which to choose between nodes.
     pub position: String,
 }
@@ -39,7 +39,7 @@ pub fn read(settings: &Settings) -> Result<Salvaged, Refusal> {
     // Both engines have the same log. Multi-Paxos applies it at its start, if it counts as decided.
     let decided = Some(Acceptor::from(durable));
     let (state, _) = step::start(&paxos_server(1), Id::from(0), 1, &decided).map_err(refusal)?;
-    Ok(Salvaged { store: state.machine.lasting(), position })
+    Ok(Salvaged { store: state.machine.clone(), position })
 }
 
 fn saved<K: Backend>(settings: &Settings) -> Result<<K::Actor as Actor>::Storage, Refusal> {

@@ -163,8 +163,7 @@ fn refuse(status: StatusCode, why: &str) -> Refused {
 async fn copy<K: Backend>(State(Context { backend, bodies, .. }): State<Context<K>>) -> Result<Response, Refused> {
     let busy = |_| refuse(StatusCode::SERVICE_UNAVAILABLE, "other backups are in progress; try again later");
     let permit = timeout(bodies.client_timeout, bodies.buffers.backup()).await.map_err(busy)?;
-    // Leases are valid only in this cluster, so their keys are omitted.
-    let store = backend.view().await.map_err(failure::refused)?.lasting();
+    let store = backend.view().await.map_err(failure::refused)?;
     let sections = backup_file::sections(&backend.node().status().cluster, &store);
     let body = outgoing::throttled(futures_util::stream::iter(sections.map(move |section| {
         let _held_until_the_end = &permit;

@@ -224,3 +224,19 @@ fn files_are_readable_by_their_owner_alone() {
     nodes.resume(0);
     assert!(files.iter().all(|file| mode(file) == 0o600));
 }
+
+#[test]
+fn a_restored_cluster_answers_a_retry_from_before_the_backup() {
+    let place = |address| settled(address, "PUT", "/kv/owner", &[("Idempotency-Key", "first")], "placed");
+    let (mut old, address) = single(Engine::Raft, "old", None);
+    let first = place(address);
+    let served = backup_with(&old, address, "paid");
+    old.stop(0);
+    let salvaged = served.with_file_name("salvaged");
+    done(synod(["backup", "--config"]).arg(old.config(0)).arg(&salvaged));
+    for (engine, file) in LOGS.into_iter().zip([served, salvaged]) {
+        let (_new, address) = single(engine, "new", Some(&file));
+        assert_eq!(place(address).headers["etag"], first.headers["etag"]);
+        assert_eq!(owner(address), "paid");
+    }
+}
