@@ -11,8 +11,11 @@ use std::cell::{Cell, OnceCell};
 use std::time::Instant;
 use synod::check::{StateGraph, Walks};
 use synod::random::Random;
-use synod::system::{AnyState, AnyStep};
+use synod::system::{AnyState, AnyStep, AnySystem, cursor::Cursor};
 use synod_platform::budget::Budget;
+
+/// The most steps that a rejection shows. A trace keeps all messages, so each of its steps takes longer than the last.
+const SHOWN_STEPS: usize = 1000;
 
 /// The most states of the spec that may lie within one step.
 const BETWEEN_MAX: usize = 3;
@@ -263,15 +266,13 @@ impl<'c> Comparison<'c> {
     }
 
     pub(super) fn refuse(&mut self, (from, to): (Kept, Kept), run: &[AnyStep], seed: Option<u64>) -> Result<(), Error> {
-        let system = &self.conformance.system;
-        let trace = system.trace(run);
-        let last = trace.steps.last().expect("a step is refused, so there is one");
+        let (kind, step, shown) = describe(&self.conformance.system, run);
         let (closest, mismatches) = explained(self.judge.why_not(from, to)?);
         self.refusal = Some(Refusal {
-            kind: last.kind,
+            kind,
             place: run.len() - 1,
-            step: format!("step {}: {}", last.number, last.text),
-            run: trace.to_string(),
+            step: format!("step {}: {step}", run.len()),
+            run: shown,
             changes: changes(&self.judge.state(from), &self.judge.state(to)),
             closest,
             mismatches,
@@ -295,4 +296,23 @@ impl<'c> Comparison<'c> {
             refusal: self.refusal,
         }
     }
+}
+
+/// Returns the kind and the text of the last step of a run, and the run as text. A long run has only its last steps.
+fn describe(system: &AnySystem, run: &[AnyStep]) -> (&'static str, String, String) {
+    let (last, _) = run.split_last().expect("a step is refused, so there is one");
+    if run.len() <= SHOWN_STEPS {
+        let trace = system.trace(run);
+        let last = &trace.steps[run.len() - 1];
+        return (last.kind, last.text.clone(), trace.to_string());
+    }
+    let cursor = Cursor::new(system).expect("the system has taken steps");
+    let omitted = run.len() - SHOWN_STEPS;
+    let mut lines = vec![format!("({omitted} earlier steps are left out)\n")];
+    for (number, step) in (omitted + 1..).zip(&run[omitted..]) {
+        let text = cursor.describe(step);
+        lines.push(format!("{number}  {:<10}{}\n", text.kind, text.sentence));
+    }
+    let last = cursor.describe(last);
+    (last.kind, last.sentence, lines.concat())
 }

@@ -46,7 +46,7 @@ pub struct Refusal {
     pub place: usize,
     /// A description of the step.
     pub step: String,
-    /// The run that ends with the step, as a numbered list.
+    /// The run that ends with the step, as a numbered list. A long run is cut to its last 1,000 steps.
     pub run: String,
     /// The changed variables with their old and new values, or all variables for an initial state.
     pub changes: Vec<String>,

@@ -132,6 +132,27 @@ fn a_forgetting_check_keeps_only_the_messages_that_are_delivered_again() {
 }
 
 #[test]
+fn a_late_rejection_shows_only_the_last_steps() {
+    let module = r"---- MODULE Mail ----
+EXTENDS Naturals
+VARIABLES received
+Init == received = 0
+Next == received < 700 /\ received' = received + 1
+====";
+    let conformance = |system: System<Mail>| {
+        Conformance::from_modules("Mail", vec![("Mail", module)].leak(), system, |view| {
+            variables([("received", number(view.processes.states().map(|(_, count)| count).sum::<u16>()))])
+        })
+    };
+    let run = run((1..800).map(|letter| (letter, 1)));
+    let result = follow_on_either_network(System::new([Mail, Mail]), &conformance, &run).expect("it is a run");
+    let refusal = result.report.refusal.expect("the letter 701 is rejected");
+    assert_eq!((refusal.place, refusal.kind), (1401, "deliver"));
+    assert!(refusal.step.starts_with("step 1402: ") && refusal.step.contains("701"), "{}", refusal.step);
+    assert!(refusal.run.starts_with("(402 earlier steps are left out)\n403  "), "{}", refusal.run);
+}
+
+#[test]
 fn a_limit_ends_the_run_before_the_first_request_that_exceeds_it() {
     let run = run([(1, 2), (2, 0), (3, 1)]);
     assert_eq!([0, 1, 2, 3].map(|requests| crate::replay::within_requests(&run, requests)), [0, 3, 4, 6]);
