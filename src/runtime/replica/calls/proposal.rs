@@ -25,8 +25,8 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// Converts a command to the version that is in effect, and waits for one that can express it.
     pub(crate) async fn tag(&self, command: Blob, session: u64) -> Result<Tagged, Error> {
         let shared = &self.shared;
-        // A new member learns from its peers what the version in effect can read. A read waits until it has met them.
-        if shared.awaits_state.load(Relaxed) {
+        // A new replica learns from its peers what the version in effect can read. A read waits until it has met them.
+        if shared.awaits_state.load(Relaxed) || !shared.members.is_admitted() {
             Box::pin(self.barrier()).await?;
         }
         if !shared.restrictions.borrow().variants.is_empty() {
