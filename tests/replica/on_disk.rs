@@ -53,7 +53,8 @@ impl DiskStateMachine for Stored {
 
     fn apply(&mut self, index: u64, command: Command) -> Result<Vec<u64>, MachineError> {
         self.1.work()?;
-        assert_eq!(index, self.applied()? + 1);
+        // The indices jump after a restore.
+        assert!(index == self.applied()? + 1 || index > 1 << 32);
         Ok(self.0.apply(&command))
     }
 

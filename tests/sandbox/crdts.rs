@@ -134,6 +134,7 @@ async fn values_that_differ_at_the_same_version_are_reported_until_they_agree() 
 async fn concurrent_edits_of_a_text_cause_no_report() {
     let sandbox = Sandbox::new(2);
     let replicas: [Replica<Text>; 2] = [open(&sandbox, 0).await, open(&sandbox, 1).await];
+    replicas[1].ready().await.unwrap();
     for round in 0..4 {
         sandbox.partition([0]);
         for (id, replica) in replicas.iter().enumerate() {
@@ -282,7 +283,8 @@ async fn a_backup_founds_a_cluster_that_rejects_the_former_one_and_needs_the_fil
     let in_place = restore::<OrSet<u8>>(&sandbox, 0, &backup).await.unwrap_err();
     assert!(in_place.to_string().contains("empty directory"), "{in_place}");
 
-    // The new replicas have IDs that the survivor has never met, so only the backup tells them apart.
+    // The new replicas have IDs that the survivor has never met, and belong to another cluster all the same.
+    sandbox.init(1);
     let first: Set = restore(&sandbox, 1, &backup).await.unwrap();
     let second: Set = restore(&sandbox, 2, &backup).await.unwrap();
     first.edit_from(&first.read().await.unwrap(), Edit::Remove(1)).await.unwrap();

@@ -150,8 +150,10 @@ async fn another_type_is_refused_or_gets_the_same_value() {
         unsigned.add(7_u64).await.unwrap();
         let signed = set::<i64>(&sandbox, 1, None).await.unwrap();
         sleep(Duration::from_secs(10)).await;
-        let expected = (encoding == Encoding::Cbor).then_some(&7);
-        assert!(signed.read().await.unwrap().iter().eq(expected));
+        match signed.read().await {
+            Ok(read) => assert!(encoding == Encoding::Cbor && read.iter().eq(&[7])),
+            Err(error) => assert!(encoding == Encoding::Postcard && error.to_string().contains("other types")),
+        }
         unsigned.shutdown().await.unwrap();
         assert!(set::<Item>(&sandbox, 0, None).await.is_err());
         match set::<i64>(&sandbox, 0, Some(Encoding::Cbor)).await {

@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::time::Duration;
 use synod::runtime::host::{Announcement, Members};
+use synod::runtime::init;
 use synod::runtime::replica::{Options, Replicated, Sandbox, Upgrade};
 use synod::runtime::store::Owner;
 use tokio::time::sleep;
@@ -28,6 +29,7 @@ struct Cluster {
 impl Cluster {
     async fn found() -> (Self, [Replicated<Chain>; 3]) {
         let cluster = Cluster { sandbox: Sandbox::new(3), root: tempfile::tempdir().unwrap() };
+        init(cluster.directory(0)).unwrap();
         let replicas = cluster.open([0, 1, 2]).await;
         replicas[0].propose((1, "first".into())).await.unwrap();
         (cluster, replicas)

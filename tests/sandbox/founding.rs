@@ -30,20 +30,16 @@ async fn founders_that_are_wiped_while_another_is_pending_start_over() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn all_other_founders_may_be_wiped_before_they_are_ready() {
-    for founders in [2, 3, 5] {
-        let mut cluster = Orchestrator::new(founders);
-        cluster.start(0).await;
-        sleep(LONG).await;
-        for machine in 1..founders {
-            cluster.start(machine).await;
-        }
-        sleep(Duration::from_millis(700)).await;
-        for machine in 1..founders {
-            cluster.wipe(machine).await;
-        }
-        assert_founded_with_the_first_ids(&mut cluster).await;
+async fn all_other_founders_may_be_wiped_before_the_last_one_starts() {
+    let mut cluster = Orchestrator::new(5);
+    for machine in 0..4 {
+        cluster.start(machine).await;
     }
+    sleep(LONG).await;
+    for machine in 1..4 {
+        cluster.wipe(machine).await;
+    }
+    assert_founded_with_the_first_ids(&mut cluster).await;
 }
 
 #[tokio::test(start_paused = true)]
@@ -62,11 +58,15 @@ async fn founders_that_have_never_met_each_other_may_both_be_wiped() {
 async fn a_minority_may_be_wiped_at_any_moment() {
     for (founders, wiped) in [(3, &[0][..]), (3, &[2]), (5, &[1, 4])] {
         let mut has_kept_ids = Vec::new();
-        for millis in [0, 600, 1250, 1255, 1260, 1270, 1300, 1500, 4000] {
+        for millis in [0, 999, 1000, 1001, 1050, 1100, 1500, 4000] {
             let mut cluster = Orchestrator::new(founders);
+            cluster.sandbox.wipe(0);
             for machine in 0..founders {
                 cluster.start(machine).await;
             }
+            // A founder that keeps its volume notices this after a second.
+            sleep(Duration::from_millis(1)).await;
+            cluster.sandbox.init((0..founders).find(|machine| !wiped.contains(machine)).unwrap());
             sleep(Duration::from_millis(millis)).await;
             for &machine in wiped {
                 cluster.wipe(machine).await;

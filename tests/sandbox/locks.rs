@@ -365,6 +365,7 @@ async fn tokens_grow_across_a_recovery_and_two_restores_of_one_backup() {
         locks.shutdown().await.unwrap();
         for id in 1..4 {
             sleep(SECOND).await;
+            sandbox.init(id);
             let options = match id {
                 // The survivor lacks the tokens of the restored clusters.
                 3 => alone(&sandbox, id).recover_with_data_loss(sandbox.directory(0)),
@@ -395,6 +396,7 @@ async fn restored_holders_and_waiters_never_become_current() {
     let (_, last) = take_turns(&data.locks()).await;
     data.shutdown().await.unwrap();
 
+    sandbox.init(1);
     let data = sandbox.run(1, open_data(alone(&sandbox, 1).restore(backup))).await;
     data.read(()).await.unwrap();
     sleep(SECOND).await;

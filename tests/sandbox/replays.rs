@@ -163,6 +163,7 @@ async fn a_replica_that_is_never_idle_records_digests_too() {
 #[tokio::test(start_paused = true)]
 async fn a_recovery_checks_the_digest_of_the_survivor() {
     let sandbox = crashed(1, "").await;
+    sandbox.init(1);
     let options = || Options::new(sandbox.directory(1), 0, [sandbox.address(1)]);
     let recovery = || options().recover_with_data_loss(sandbox.directory(0));
     assert_refused(sandbox.run(1, open::<FEE>(recovery())).await);

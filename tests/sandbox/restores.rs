@@ -50,9 +50,9 @@ impl StateMachine for Indices {
 
 /// It outlives a replica, as a file would.
 #[derive(Clone, Default)]
-struct File(Arc<Mutex<Indices>>);
+struct File<const COUNTS: bool>(Arc<Mutex<Indices>>);
 
-impl DiskStateMachine for File {
+impl<const COUNTS: bool> DiskStateMachine for File<COUNTS> {
     type Command = String;
     type Output = Vec<u64>;
     type Part = u64;
@@ -60,7 +60,8 @@ impl DiskStateMachine for File {
     const OUTPUTS: OutputCodec<Vec<u64>> = OutputCodec::serde();
 
     fn applied(&self) -> Result<u64, MachineError> {
-        Ok(self.0.lock().unwrap().0.last().copied().unwrap_or(0))
+        let Indices(indices) = &*self.0.lock().unwrap();
+        Ok(if COUNTS { indices.len() as u64 } else { indices.last().copied().unwrap_or(0) })
     }
 
     fn apply(&mut self, index: u64, command: String) -> Result<Vec<u64>, MachineError> {
@@ -95,10 +96,12 @@ impl DiskStateMachine for File {
 enum Kind {
     InMemory,
     OnDisk,
+    /// A machine on disk that reports the number of its commands as its last index.
+    Counting,
     Checkable,
 }
 
-const KINDS: [Kind; 3] = [Kind::InMemory, Kind::OnDisk, Kind::Checkable];
+const KINDS: [Kind; 4] = [Kind::InMemory, Kind::OnDisk, Kind::Counting, Kind::Checkable];
 
 type Handle = Replica<String, Vec<u64>>;
 
@@ -106,7 +109,7 @@ struct Site {
     kind: Kind,
     engine: Engine,
     sandbox: Sandbox,
-    files: [File; 12],
+    files: [File<false>; 12],
     backups: tempfile::TempDir,
 }
 
@@ -130,6 +133,7 @@ impl Site {
             match kind {
                 Kind::InMemory => Replicated::open(Indices::default(), options).await.map(|it| Replica::clone(&it)),
                 Kind::OnDisk => Replica::open_on_disk(file, options).await,
+                Kind::Counting => Replica::open_on_disk(File::<true>(file.0), options).await,
                 Kind::Checkable => Replica::open(Indices::default(), options).await,
             }
         };

@@ -230,12 +230,13 @@ async fn a_restore_and_a_recovery_keep_the_keys_and_the_time_although_the_clock_
         old.backup(&backup).await.unwrap();
         assert_eq!(format_of(&backup), 4);
         sandbox.crash(&old).await;
-        sandbox.set_date(0, job.time - YEAR);
-        let options = |name| Options::new(sandbox.directory(0).with_file_name(name), 0, [sandbox.address(0)]);
-        let restored = options("restored").restore(&backup);
-        let recovered = options("recovered").recover_with_data_loss(sandbox.directory(0));
-        for options in [restored, recovered] {
-            let new = sandbox.run(0, open(options.encoding(encoding))).await;
+        let options = |machine| Options::new(sandbox.directory(machine), 0, [sandbox.address(machine)]);
+        let restored = options(1).restore(&backup);
+        let recovered = options(2).recover_with_data_loss(sandbox.directory(0));
+        for (machine, options) in [(1, restored), (2, recovered)] {
+            sandbox.init(machine);
+            sandbox.set_date(machine, job.time - YEAR);
+            let new = sandbox.run(machine, open(options.encoding(encoding))).await;
             assert_eq!(new.propose("mail".into()).await.unwrap().time, job.time);
             assert_eq!(new.propose_with_key("a", "again".into()).await.unwrap(), job);
             new.shutdown().await.unwrap();

@@ -13,7 +13,12 @@ use synod::runtime::host::FILE;
 
 /// Creates the record of new storage in `directory`. A joining node passes the `changes` that the cluster has reported.
 pub fn create(directory: &Path, settings: &Settings, founders: usize, changes: Changes) -> Result<Members, Refusal> {
+    let is_founding = changes == Changes::default();
     let members = Members::new(&directory.join(FILE), settings.owner(), founders, &settings.node.addresses, changes);
+    // A majority of the founders serves without the others, and must not wait for those to keep its idempotency keys.
+    if is_founding {
+        members.start_all_features();
+    }
     members.save().map(|()| members).map_err(refusal)
 }
 

@@ -116,8 +116,8 @@ impl Context {
         &self.clock
     }
 
-    /// Ties a context from an actor to the cluster with this ID, or unties one from a client. An actor refuses a context
-    /// that another cluster has tied.
+    /// Ties a context from an actor to the cluster with this ID, or unties one from a client. An actor refuses a
+    /// context that another cluster has tied.
     #[cfg(feature = "nodes")]
     pub(crate) fn masked(self, cluster: u64) -> Self {
         Context { scope: self.scope ^ cluster, ..self }

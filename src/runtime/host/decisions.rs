@@ -43,29 +43,29 @@ impl Record {
     /// Returns why node `own` takes the peer for a node of another cluster.
     pub(super) fn objection(&self, own: usize, peer: usize, theirs: &Credentials) -> Option<String> {
         let is_edited = theirs.is_address_new || self.unconfirmed.contains(&peer);
-        let is_foreign =
-            if let (0, 0, Some(here), Some(there)) = (self.founders, theirs.founders, self.cluster, theirs.cluster) {
-                // An old copy from before the founding may have founded again, and must learn that it is one.
-                here != there && self.stores.get(&peer) != Some(&theirs.store)
-            } else if self.founders == 0 || theirs.founders == 0 {
-                // All replaceable storage may be new, so it counts only against an edited address.
-                let all = [false, true].map(|is_replaceable| self.known_stores(own, is_replaceable));
-                are_unrelated(&all[0], &theirs.stores)
-                    || is_edited && are_unrelated(&all.concat(), &[&theirs.stores[..], &theirs.replaceable].concat())
-            } else if theirs.founders != self.founders {
-                let (there, here) = (theirs.founders, self.founders);
-                return Some(format!("its cluster was founded by {there} nodes, and this node's by {here}"));
-            } else {
-                let is_recorded = self.stores.get(&peer) == Some(&theirs.store);
-                // Founders derive different IDs if one of them replaces its storage during the founding.
-                let is_related =
-                    is_recorded || self.known_stores(own, false).iter().any(|known| theirs.stores.contains(known));
-                match theirs.cluster.zip(self.cluster) {
-                    Some((there, here)) => !is_related && there != here,
-                    // A founder has no cluster ID until it has met all others.
-                    None => is_edited && are_unrelated(&self.known_stores(own, false), &theirs.stores),
-                }
-            };
+        let lacks_founders = self.founders == 0 || theirs.founders == 0;
+        let is_foreign = if lacks_founders && let Some((here, there)) = self.cluster.zip(theirs.cluster) {
+            // An old copy from before the founding may have founded again, and must learn that it is one.
+            here != there && self.stores.get(&peer) != Some(&theirs.store)
+        } else if lacks_founders {
+            // All replaceable storage may be new, so it counts only against an edited address.
+            let all = [false, true].map(|is_replaceable| self.known_stores(own, is_replaceable));
+            are_unrelated(&all[0], &theirs.stores)
+                || is_edited && are_unrelated(&all.concat(), &[&theirs.stores[..], &theirs.replaceable].concat())
+        } else if theirs.founders != self.founders {
+            let (there, here) = (theirs.founders, self.founders);
+            return Some(format!("its cluster was founded by {there} nodes, and this node's by {here}"));
+        } else {
+            let is_recorded = self.stores.get(&peer) == Some(&theirs.store);
+            // Founders derive different IDs if one of them replaces its storage during the founding.
+            let is_related =
+                is_recorded || self.known_stores(own, false).iter().any(|known| theirs.stores.contains(known));
+            match theirs.cluster.zip(self.cluster) {
+                Some((there, here)) => !is_related && there != here,
+                // A founder has no cluster ID until it has met all others.
+                None => is_edited && are_unrelated(&self.known_stores(own, false), &theirs.stores),
+            }
+        };
         is_foreign.then(|| FOREIGN.to_string())
     }
 

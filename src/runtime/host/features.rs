@@ -67,11 +67,6 @@ pub(in crate::runtime) struct Features {
 }
 
 impl Features {
-    /// Starts every feature, for a cluster in which all nodes are known to run this release.
-    pub fn start_all(&mut self) {
-        self.started.extend(Announcement::of_this_release().features);
-    }
-
     /// Starts those of this node's `own` features that a peer has started, or that all `others` have announced. They
     /// are the other members in version `membership`.
     fn advance(&mut self, own: Announcement, others: &[usize], membership: u64) {
@@ -97,6 +92,11 @@ impl Members {
     /// true it stays so, also across restarts.
     pub fn has_key_clock(&self) -> bool {
         self.live().started.contains(KEY_CLOCK)
+    }
+
+    /// Starts every feature with the next save, for a new cluster whose nodes all run this release.
+    pub fn start_all_features(&self) {
+        self.record().features.started.extend(Announcement::of_this_release().features);
     }
 
     /// Returns the names of the features that have started, and that the announcement lacks.

@@ -7,13 +7,20 @@
 //!
 //! # The first start
 //!
-//! An empty directory looks the same after a lost disk as at the first start, and only peers can distinguish the two. A
-//! new node therefore takes no step until it is *admitted*: a founder (an initial member) once all other founders have
-//! recorded its storage ID, and a later member once a majority of the voters have.
+//! An empty directory looks the same after a lost disk as at the first start. It therefore founds a cluster only after
+//! [`init`](super::init) on the directory of one founder (an initial member), and the founding uses that up. A new node
+//! takes no step until it is *admitted*:
 //!
-//! Peers cannot detect every loss, so production deployments should set [`Config::found`](super::Config::found).
-//! Without it, a founder listens for 1.25 keepalive intervals first, in case members that it does not list remember it.
-//! That wait guarantees nothing.
+//! | node | is admitted |
+//! | --- | --- |
+//! | a founder | once one founder is initialized, and all others have recorded its storage ID |
+//! | a later replica | once a majority of the voters have recorded its storage ID |
+//! | an initialized replica of a CRDT | after 1.25 keepalive intervals, unless a member admits it before |
+//! | any other node | once a member has recorded its storage ID |
+//!
+//! If all of a node's addresses are loopback, every founder counts as initialized, and so does replica 0 of a CRDT.
+//! Such a node first listens for 1.25 keepalive intervals, in case members that it does not list remember it. That wait
+//! guarantees nothing.
 //!
 //! Until its admission a node has promised nothing, so the first start can be interrupted at any point, and repeated
 //! with another cluster name, algorithm or list of founders. Its ID can change until it has met a peer; after
@@ -22,15 +29,16 @@
 //! Founders with [`replace_if_wiped`](super::replica::Options::replace_if_wiped) also agree on their storage IDs before
 //! any of them is admitted. Until then, a founder that has lost its storage starts over under the same ID.
 //!
-//! A node whose application opens the storage itself, instead of calling [`open`](super::node::Builder::open), is
-//! admitted at once, and its cluster has no identity. Only peers that have met it can detect the loss of its disk.
+//! A node whose application creates the storage itself, instead of calling [`open`](super::node::Builder::open), is
+//! admitted at once, and its cluster has no identity. Only peers that have met it can detect the loss of its disk. The
+//! nodes of MapReduce are admitted at once too, since they promise nothing.
 //!
 //! # Cluster identity
 //!
 //! The cluster's ID is a hash of its founders' storage IDs. Before two nodes record anything about each other, they
 //! compare that ID, their algorithm and their number of founders. A node of another cluster is rejected, even if that
 //! cluster has the same name, and both nodes keep running. Two nodes that have met the same storage belong to the same
-//! cluster. A cluster without founders, such as that of a CRDT, has no other identity.
+//! cluster. The replica that founds a CRDT draws a random ID instead, which the others adopt.
 //!
 //! The settings on which all nodes must agree, such as an initial value, quorum sizes and keys, belong to the identity
 //! too. A directory refuses to open with others, and peers reject a new node that has others.
@@ -41,15 +49,13 @@
 //!
 //! | the directory | is detected |
 //! | --- | --- |
-//! | is empty, and `found` is `false` | when it is opened |
-//! | is empty | by any peer that knew it, unless all other founders have lost theirs too |
-//! | is empty, and the node was the only founder | when a later member dials it, before its next restart |
+//! | is empty | by any peer that knew it; until then the node waits, unless it counts as initialized |
 //! | is an old copy | by any peer that has seen a later state; peers record that once a second |
 //! | is incomplete | when it is opened |
 //! | is deleted while the node runs | within a second |
 //!
 //! A new founder cannot distinguish its own former cluster from another that still lists a member at its address, and
-//! stops in both cases. A sole founder that no member can reach serves an empty state until one does.
+//! stops in both cases.
 //!
 //! # Replacements
 //!
@@ -73,13 +79,13 @@
 //!   Replace those too, or found the cluster again.
 //! - An address in MapReduce is edited to that of a new node in another cluster of the same name. That node replaces
 //!   the peer. Give each cluster its own name.
-//! - A member runs on an empty directory, without `found = false`, while a new member first meets it. The new member
-//!   records that storage, and later takes the right one for wiped. Replace the member.
+//! - A later member runs on an empty directory while a member that has never met it admits it. That member records the
+//!   storage, and later takes the right one for wiped. Replace the later member.
 //! - A new node has the ID of one that has never started. The ID goes to the first storage that claims it.
 //! - A node that is assigned its ID has a wrong address at its first start. The cluster knows it only by that address.
 //!
-//! The key-value server runs on the same host, with other rules. It is created by `init`, starts with a majority, and
-//! reports a loss in `/healthz` instead of stopping.
+//! The key-value server runs on the same host, with other rules. Each node is created by its `init`, starts with a
+//! majority, and reports a loss in `/healthz` instead of stopping.
 
 mod admission;
 mod changes;

@@ -230,7 +230,8 @@ fn assert_violated(hosts: Hosts, property: &'static str) {
 
 #[test]
 fn the_decisions_are_safe_with_a_wipe_and_complete_the_founding_without_one() {
-    for hosts in [THREE_FOUNDERS, Hosts { is_on_loopback: true, ..THREE_FOUNDERS }, TWO_LOST, GROWN_FROM_ONE] {
+    let on_loopback = Hosts { is_on_loopback: true, ..THREE_FOUNDERS };
+    for hosts in [THREE_FOUNDERS, on_loopback, Hosts { founders: 2, ..THREE_FOUNDERS }, GROWN_FROM_ONE] {
         for wipes in [0, 1] {
             check_model(&Hosts { wipes, ..hosts }).verified();
         }
@@ -238,10 +239,8 @@ fn the_decisions_are_safe_with_a_wipe_and_complete_the_founding_without_one() {
 }
 
 #[test]
-fn founders_that_all_lose_their_disks_found_no_second_cluster() {
-    for only in [ONE_CLUSTER, NO_AMNESIA] {
-        check_model(&Hosts { only: Some(only), ..TWO_LOST }).verified();
-    }
+fn founders_that_all_lose_their_disks_never_vote_again() {
+    check_model(&Hosts { only: Some(NO_AMNESIA), ..TWO_LOST }).verified();
 }
 
 #[test]
@@ -254,7 +253,8 @@ fn the_documented_limits_have_counterexamples() {
 
 #[test]
 fn mutants_are_caught() {
-    let admit_after_one_peer = |record: &mut Record, _, _| {
+    let admit_after_one_peer = |record: &mut Record, own, voters| {
+        record.try_admit(own, voters);
         if !record.seen.is_empty() {
             record.stage = Stage::Admitted;
         }

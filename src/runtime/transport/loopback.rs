@@ -58,10 +58,14 @@ pub async fn find_remote(addresses: &[String]) -> Option<Remote> {
     None
 }
 
-/// Returns whether all of these addresses are on one machine. Simulated machines are separate, although they need no
-/// credentials.
-pub(in crate::runtime) async fn is_one_machine(addresses: &[String]) -> bool {
-    Process::current().is_none() && find_remote(addresses).await.is_none()
+/// Returns whether a node that has `bound` its configured `port` shares a machine with all its `peers`.
+pub(in crate::runtime) async fn is_one_machine(port: &str, bound: SocketAddr, peers: &[String]) -> bool {
+    if Process::current().is_none() {
+        return Remote::of(bound).is_none() && find_remote(peers).await.is_none();
+    }
+    // Simulated machines need no credentials, but are separate unless a test gives them loopback addresses.
+    let is_loopback = |address: &str| address.parse().is_ok_and(|address: SocketAddr| address.ip().is_loopback());
+    is_loopback(port) && peers.iter().all(|address| address.is_empty() || is_loopback(address))
 }
 
 #[cfg(test)]

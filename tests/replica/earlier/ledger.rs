@@ -84,7 +84,8 @@ impl MemoryStateMachine for Ledger {
     type Answer = Vec<Entry>;
 
     fn apply_with(&mut self, context: &Context<'_>, command: Command) -> Vec<Entry> {
-        assert_eq!(context.index(), self.0.len() as u64 + 1);
+        // The indices jump after a restore.
+        assert!(context.index() == self.0.len() as u64 + 1 || context.index() > 1 << 32);
         self.push(context.version(), &command)
     }
 

@@ -47,6 +47,8 @@ async fn a_founder_with_another_setting_is_rejected_and_can_be_corrected() {
     // The other handles show no sign of their admission.
     for (kind, change, _) in CHANGES.into_iter().filter(|(kind, ..)| matches!(kind, Kind::Dynamo | Kind::Pbft)) {
         let sandbox = Sandbox::new(3);
+        sandbox.wipe(0);
+        sandbox.init(1);
         let mistaken = open_changed(&sandbox, kind, 0, change, |_| {}).await.unwrap();
         let others = [open(&sandbox, kind, 1, |_| {}).await.unwrap(), open(&sandbox, kind, 2, |_| {}).await.unwrap()];
         assert!(!others[1].serves(1).await, "{kind:?}, {change:?}");
@@ -94,7 +96,7 @@ async fn a_rising_setting_binds_once_a_peer_has_it() {
 
 #[tokio::test(start_paused = true)]
 async fn a_new_replica_of_a_set_with_another_initial_value_is_not_admitted_and_can_be_corrected() {
-    let (sandbox, handles) = start(Kind::Set, 0..2).await;
+    let (sandbox, _handles) = start(Kind::Set, 0..2).await;
     let mistaken = open_changed(&sandbox, Kind::Set, 2, Change::InitialValue, |_| {}).await.unwrap();
     assert!(!mistaken.serves(2).await);
     let obstacle = mistaken.obstacle().await.unwrap();
@@ -147,6 +149,6 @@ async fn two_releases_found_a_map_only_with_the_same_initial_value() {
         let new = open_map::<LaterItem>(&sandbox, 1, new_size).await.unwrap();
         old.insert(item(1000), item(1)).await.unwrap();
         sleep(SETTLE).await;
-        assert_eq!(new.get(&item(1000)).await.unwrap().is_some(), old_size == new_size);
+        assert_eq!(new.get(&item(1000)).await.is_ok_and(|value| value.is_some()), old_size == new_size);
     }
 }

@@ -138,9 +138,8 @@ impl Site {
         let file = self.file.clone();
         let is_member = move || Record::read(&file).is_ok_and(|it| it.is_some_and(|it| it.stage > Stage::Waiting));
         if blocking(is_member).await.is_ok_and(|is_member| !is_member) {
-            let mut addresses = self.config.peer_addresses();
-            addresses.insert(0, tcp.address().to_string());
-            self.is_new_on_loopback = is_one_machine(&addresses).await;
+            let peers = self.config.peer_addresses();
+            self.is_new_on_loopback = is_one_machine(self.config.port(), tcp.address(), &peers).await;
         }
     }
 
@@ -263,11 +262,11 @@ impl Site {
         if self.restarts_founding && is_unknown_founder && record.stage == Stage::Waiting && record.founding.is_none() {
             record.founding = Some(Founding::new(self.config.id, record.store));
         }
+        drop(record);
         if self.is_admitted {
             // Only a sandbox admits a node without its peers, and all its machines run this release.
-            record.features.start_all();
+            members.start_all_features();
         }
-        drop(record);
         // An unchanged record is not written again, and its writer may have been killed before it synced the name.
         sync_parent(&self.file).map_err(failed)?;
         members.save().map_err(failed)?;
@@ -279,9 +278,10 @@ impl Site {
     /// stays, because peers may have recorded it, and the program's fields are dropped.
     pub fn correct(&self, members: &Members) {
         let (mut record, own) = (members.record(), self.config.id);
-        let was_waiting_founder = record.stage == Stage::Waiting && record.is_founder(own);
+        // A later replica keeps the number of founders with which it has begun to join.
+        let is_correctable = record.stage == Stage::Waiting && (self.is_static || record.is_founder(own));
         let is_joining = self.founders < self.config.addresses.len();
-        if record.founders != self.founders && (is_joining || was_waiting_founder) {
+        if record.founders != self.founders && (is_joining || is_correctable) {
             (record.founders, record.cluster, record.stage) = (self.founders, None, Stage::Waiting);
             (record.configured, record.edited) = (self.config.addresses.clone(), Default::default());
             record.application.clear();

@@ -32,8 +32,11 @@ impl<C, O> Replica<C, O> {
         let (version, types) = self.shared.formats.last_key_value().expect("a program has a format");
         let (id, log_index) = (env::random(), lock(&self.shared.figures).last_log_index);
         let time = export.time.load(Relaxed);
-        let provenance = Provenance { id, log_index, types: types.clone(), time: (time > 0).then_some(time) };
-        let header = Header::new(*version, index, Some(provenance));
+        let numbering = lock(&self.shared.numbering).clone();
+        let position = numbering.position(index);
+        let provenance =
+            Provenance { id, log_index, types: types.clone(), time: (time > 0).then_some(time), numbering };
+        let header = Header::new(*version, position, Some(provenance));
         let (chunks, mut received) = mpsc::channel(2);
         let target = file.clone();
         let writer = spawn_blocking(move || {
@@ -54,12 +57,12 @@ impl<C, O> Replica<C, O> {
             }
         }
         writer.await.map_err(|error| failed(&error))?.map_err(|error| failed(&error))?;
-        check_backup(&file, index);
+        check_backup(&file, position);
         Ok(index)
     }
 }
 
-/// Checks that a power loss now leaves a whole backup at this index.
+/// Checks that a power loss now leaves a whole backup at this position.
 fn check_backup(file: &Path, index: u64) {
     let (Some(directory), Some(name)) = (file.parent(), file.file_name()) else { return };
     let read = |copy: &Path| -> Result<u64, MachineError> {

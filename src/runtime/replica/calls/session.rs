@@ -20,10 +20,11 @@ const NAMES_CLUSTER: u64 = 1 << 52;
 /// Only a [`DiskStateMachine`](super::DiskStateMachine) has sessions; a machine in memory has
 /// [keys](Replica::propose_with_key). A cluster keeps the 250,000 sessions that were used most recently.
 ///
-/// A session names its cluster. Any other refuses it with [`Error::SessionExpired`], also one that was restored from it.
+/// A session names its cluster. Any other refuses it with [`Error::SessionExpired`], also one that was restored from
+/// it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Session {
-    /// The index of the log at which the session was opened, [masked](NAMES_CLUSTER) unless a member was too old.
+    /// The index of the log at which the session was opened, masked unless a member was too old.
     id: u64,
     /// The sequence number of the current command.
     serial: u64,

@@ -117,10 +117,7 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
     }
 
     fn applied(&self) -> Result<u64, MachineError> {
-        let index = self.machine.applied()?;
-        let skipped =
-            || format!("it has applied command {index}, which this cluster never had; its files are another's");
-        self.numbering.position(index).ok_or_else(|| skipped().into())
+        Ok(self.numbering.position(self.machine.applied()?))
     }
 
     /// The log gives every command after the first envelope its final time, so nothing must be stored for it here.

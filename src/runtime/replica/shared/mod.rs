@@ -7,7 +7,6 @@ pub mod applied;
 pub mod call;
 pub mod locks;
 mod progress;
-pub mod retention;
 pub mod status;
 
 // The links in the documentation of this group name public items through `super`.
@@ -30,13 +29,13 @@ use crate::runtime::replica::limits::Limits;
 use crate::runtime::replica::log::engine::{Engine, View};
 use crate::runtime::replica::log::figures::Figures;
 use crate::runtime::replica::machine::application::Declared;
-use crate::runtime::replica::shared::retention::Retention;
 use crate::runtime::replica::values::numbering::{NUMBERING, Numbering};
 use crate::runtime::replica::values::upgrade::Upgrades;
 use crate::runtime::replica::versions::activation::Participant;
 use crate::runtime::replica::versions::program::{AWAITS_STATE, Program, Restrictions};
 use crate::runtime::transport::Counters;
 use crate::runtime::transport::tcp::Fingerprints;
+use crate::service::idempotency::Retention;
 use crate::service::idempotency::Schedule;
 use std::collections::BTreeMap;
 use std::ops::Deref;

@@ -164,8 +164,12 @@ impl<'s, A: Application> Start<'s, A> {
         Ok(Start { machine, options, site, members, program, recorded, state, initial })
     }
 
-    /// Starts with an empty log. Nothing depends on the program of an earlier attempt, so any other may take over.
+    /// Starts with an empty log. No data depends on the program of an earlier attempt, so any other may take over.
     fn first(&mut self) -> Result<(), Error> {
+        // A peer that has accepted that program may still run it, and be down now.
+        if !self.members.known_peers().is_empty() {
+            self.program.learn_format_in_effect(&self.recorded);
+        }
         self.discard_earlier_attempt()?;
         if self.members.is_founder() {
             self.members.set(FOUNDING_VERSION, self.program.version());
@@ -186,7 +190,9 @@ impl<'s, A: Application> Start<'s, A> {
     fn restore(&mut self, file: &Path) -> Result<DurableOf<StandIn>, Error> {
         self.discard_earlier_attempt()?;
         self.load(None, Vec::new)?;
-        seed::restore(file, self.machine, &mut self.program, self.options)
+        let log = seed::restore(file, self.machine, &mut self.program, self.options)?;
+        self.members.set(NUMBERING, self.machine.numbering());
+        Ok(log)
     }
 
     /// Continues with the state and the log of a survivor, and returns the log of the new cluster.

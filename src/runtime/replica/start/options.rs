@@ -14,8 +14,8 @@ use crate::runtime::replica::log::engine::Engine;
 use crate::runtime::replica::machine::application::{Application, Declared};
 use crate::runtime::replica::members::FIXED_MEMBERS;
 use crate::runtime::replica::shared::Settings;
-use crate::runtime::replica::shared::retention::Retention;
 use crate::runtime::replica::values::upgrade::{Upgrade, Upgrades};
+use crate::service::idempotency::Retention;
 use std::path::PathBuf;
 use std::time::Duration;
 

@@ -88,6 +88,7 @@ pub(crate) fn restore<A: Application>(
         let (header, backup, mut reader) = open_backup(file)?;
         let Header { index, tag, .. } = header;
         let upgrades = program.reader(tag, &backup.types, &options.upgrades)?;
+        machine.renumber(backup.numbering.clone());
         // An interrupted start may have restored it already.
         if ![0, index].contains(&machine.applied()?) {
             return Err("the state machine is not empty".into());
@@ -98,6 +99,7 @@ pub(crate) fn restore<A: Application>(
         program.format_in_effect = (tag.version < program.version()).then_some(backup.types);
         let mut stand_in = StandIn::new(A::IS_ON_DISK, options.founders);
         stand_in.index = index;
+        stand_in.numbering = backup.numbering;
         stand_in.must_jump = true;
         stand_in.time = backup.time.unwrap_or(0);
         Ok(first_log(&stand_in, options.founders, backup.log_index))

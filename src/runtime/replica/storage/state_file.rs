@@ -9,6 +9,7 @@ use crate::runtime::env::invariant;
 use crate::runtime::migrate;
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{Blob, OwnedChunks};
+use crate::runtime::replica::values::numbering::Numbering;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::store::disk::{Draft, create_file, replace_file, sync_parent};
 use crate::runtime::store::frames::{DAMAGED, FORMAT, Frames, fill_sector, write_frame, write_header};
@@ -23,7 +24,7 @@ pub(crate) struct Header {
     format: u32,
     #[serde(rename = "version")]
     pub tag: Tag,
-    /// The index of the last command in the snapshot.
+    /// The position of the last command in the snapshot.
     pub index: u64,
     /// Only a backup has this.
     pub backup: Option<Provenance>,
@@ -43,6 +44,9 @@ pub(crate) struct Provenance {
     /// The replicated time, which a machine on disk does not have in its snapshot.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time: Option<u64>,
+    /// The jumps of the indices, if the cluster was restored itself.
+    #[serde(default, skip_serializing_if = "Numbering::is_empty")]
+    pub numbering: Numbering,
 }
 
 impl Header {

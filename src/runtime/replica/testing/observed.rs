@@ -129,7 +129,7 @@ pub fn version(replica: &Replica<Command, Output>) -> u32 {
 /// Returns the index of the command that comes `count` commands after the one with this index.
 pub fn index_after(replica: &Replica<Command, Output>, index: u64, count: u64) -> u64 {
     let numbering = lock(&replica.shared.numbering);
-    numbering.index(numbering.position(index).expect("the replica has shown this index") + count)
+    numbering.index(numbering.position(index) + count)
 }
 
 pub fn has_keys(replica: &Replica<Command, Output>) -> bool {

@@ -1,9 +1,9 @@
 //! The indices that the application sees, which are never used again after a restore.
 //!
-//! The log, the journal and transfers count commands without gaps. The application's *index* of a command is that
-//! *position* plus an offset, which grows at the first command after a restore or a recovery: its index then follows the
-//! date, in microseconds. A cluster that applies less than a million commands per second stays behind the date, so the
-//! next cluster starts above all of its indices.
+//! The log, the journal, transfers and backups count commands without gaps. The application's *index* of a command is
+//! that *position* plus an offset, which grows at the first command after a restore or a recovery: its index then
+//! follows the date, in microseconds. A cluster that applies less than a million commands per second stays behind the
+//! date, so the next cluster starts above all of its indices.
 
 use serde::{Deserialize, Serialize};
 
@@ -59,10 +59,10 @@ impl Numbering {
         position + self.0.iter().rfind(|jump| jump.after < position).map_or(0, |jump| jump.offset)
     }
 
-    /// Returns the position of the command with this index, or `None` if a jump has skipped that index.
-    pub fn position(&self, index: u64) -> Option<u64> {
-        let jump = self.0.iter().rfind(|jump| jump.after + jump.offset < index);
-        Some(index - jump.map_or(0, |jump| jump.offset)).filter(|position| self.index(*position) == index)
+    /// Returns the position of the command with this index. One that a jump has skipped counts as if there had been no
+    /// jump, because a machine on disk may count its commands instead of storing their index.
+    pub fn position(&self, index: u64) -> u64 {
+        index - self.0.iter().rfind(|jump| jump.after + jump.offset < index).map_or(0, |jump| jump.offset)
     }
 }
 
@@ -80,11 +80,10 @@ mod tests {
         let indices = [0, 1, 2, DATE * 1000 + 1, DATE * 1000 + 2, DATE * 1000 + 1001];
         for (position, index) in (0..).zip(indices) {
             assert_eq!(numbering.index(position), index);
-            assert_eq!(numbering.position(index), Some(position));
+            assert_eq!(numbering.position(index), position);
         }
-        for skipped in [3, 5, DATE * 1000, DATE * 1000 + 3, DATE * 1000 + 1000] {
-            assert_eq!(numbering.position(skipped), None, "{skipped}");
-        }
+        // The counts of machines that have ignored both jumps, or the second one.
+        assert_eq!([5, DATE * 1000 + 3].map(|count| numbering.position(count)), [5, 5]);
     }
 
     #[test]
