@@ -11,6 +11,8 @@
 //! # Ok(())
 //! # }
 //! ```
+//!
+//! Across machines, an operator founds the cluster with [`init`](super::init) on the directory of one replica.
 
 mod actor;
 mod backup;

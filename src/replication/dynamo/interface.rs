@@ -117,9 +117,9 @@ impl Context {
     }
 
     /// Ties a context from an actor to the cluster with this ID, or unties one from a client. An actor refuses a
-    /// context that another cluster has tied.
-    #[cfg(feature = "nodes")]
-    pub(crate) fn masked(self, cluster: u64) -> Self {
+    /// context that another cluster has tied. The runtime's client does both by itself.
+    #[must_use]
+    pub fn masked(self, cluster: u64) -> Self {
         Context { scope: self.scope ^ cluster, ..self }
     }
 

@@ -13,6 +13,7 @@
 //! # }
 //! ```
 //!
+//! Across machines, a new cluster needs [`init`](crate::runtime::init) on the directory of one founder.
 //! `examples/cart.rs` is a complete program, and `docs/systems/dynamo.md` is the guide.
 
 mod listing;
