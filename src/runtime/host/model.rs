@@ -264,8 +264,11 @@ fn mutants_are_caught() {
     let ignore_voters = |record: &mut Record, own, _| record.try_admit(own, None);
     assert_violated(Hosts { try_admit: ignore_voters, wipes: 0, ..GROWN_FROM_ONE }, FOUNDED);
     assert_violated(Hosts { may_meet: |_, _| true, ..TWO_LOST }, ONE_CLUSTER);
-    let forget_storage = |_: &mut Record, _, _| true;
-    assert_violated(Hosts { meet: forget_storage, ..THREE_FOUNDERS }, NO_AMNESIA);
+    let replace_storage = |record: &mut Record, peer, store| {
+        record.stores.insert(peer, store);
+        true
+    };
+    assert_violated(Hosts { meet: replace_storage, ..THREE_FOUNDERS }, NO_AMNESIA);
     let hide_edit = |record: &Record, own, peer, may_found| Credentials {
         is_address_new: false,
         ..record.credentials(own, peer, may_found)

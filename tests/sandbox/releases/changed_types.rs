@@ -2,8 +2,10 @@
 
 use super::Release::{Converted, Declared, Held, Old, Undeclared};
 use super::{Cluster, Pod, assert_refused, new};
+use std::time::Duration;
 use synod::runtime::Encoding;
 use synod::runtime::replica::{COMMAND_LIMIT, Sandbox};
+use tokio::time::sleep;
 
 fn urgent(name: &str) -> new::Command {
     new::Command::Submit(vec![new::Job { priority: 7, name: name.into(), size: 1 }])
@@ -25,6 +27,29 @@ async fn replicas_that_are_upgraded_together_need_no_version() {
     assert_refused(cluster.open(0, Old).await, "priority");
     cluster.restart(0, Undeclared).await;
     cluster.assert_state(0, "ab").await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_founder_that_is_upgraded_before_the_founding_holds_back_a_new_field() {
+    for has_met_a_peer in [false, true] {
+        let cluster = Cluster { sandbox: Sandbox::new(3), pods: Vec::new() };
+        let first = cluster.open(0, Old).await.unwrap();
+        cluster.sandbox.partition((!has_met_a_peer).then_some(0));
+        let second = cluster.open(1, Old).await.unwrap();
+        sleep(Duration::from_secs(5)).await;
+        first.stop().await;
+        cluster.sandbox.partition([0]);
+        let upgraded = cluster.open(0, Declared).await.unwrap();
+        let found = async {
+            sleep(Duration::from_secs(1)).await;
+            cluster.sandbox.heal();
+            cluster.open(2, Old).await.unwrap()
+        };
+        let (proposed, _third) = tokio::join!(upgraded.propose(urgent("a")), found);
+        assert_refused(proposed, "needs a version after 0");
+        upgraded.submit("b").await.unwrap();
+        assert_eq!(second.names().await, "b");
+    }
 }
 
 #[tokio::test(start_paused = true)]
