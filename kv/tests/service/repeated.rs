@@ -106,13 +106,15 @@ fn a_key_expires_after_its_retention_although_the_nodes_keep_restarting() {
         let mut addresses = nodes.addresses();
         let start = Instant::now();
         let first = put(addresses[0], "/kv/milk", "a");
-        let mut id = 0;
-        until("the key expires", || {
-            id = (id + 1) % 3;
+        let has_expired = (0..3).cycle().take(60).any(|id| {
             nodes.kill(id);
             addresses[id] = nodes.resume(id);
-            (told(&put(addresses[id], "/kv/milk", "a")) != told(&first)).then_some(())
+            let retry = put(addresses[id], "/kv/milk", "a");
+            // A leader must last long enough for a tick.
+            thread::sleep(Duration::from_secs(1));
+            told(&retry) != told(&first)
         });
+        assert!(has_expired, "{engine:?}");
         assert!(start.elapsed() >= Duration::from_secs(3), "{engine:?}");
     }
 }
@@ -124,8 +126,8 @@ fn a_full_table_frees_itself_and_since_then_rejects_only_a_write_that_may_have_b
     let address = nodes.addresses()[0];
     assert_eq!(ask(address, "PUT", "/kv/cold", &[], "").headers["etag"], "\"1\"");
     assert_eq!(put(address, "/kv/once", "a;since=1").status, 200);
-    until("the key expires", || (metric(address, "synod_idempotency_bytes") == 0).then_some(()));
-    assert_eq!(put(address, "/kv/once", "a;since=1").status, 410);
+    until("the key expires", || (put(address, "/kv/once", "a;since=1").status == 410).then_some(()));
+    until("the table is empty", || (metric(address, "synod_idempotency_bytes") == 0).then_some(()));
     assert_eq!(put(address, "/kv/cold", "\"b\";since=1").status, 200);
 }
 
