@@ -57,6 +57,7 @@ async fn a_damaged_backup_is_refused_and_the_start_can_be_repeated() {
     simulated(async {
         let (mut old, new) = (Cluster::of_one(Engine::Raft), Cluster::of_one(Engine::Raft));
         old.start(0).await;
+        old[0].ready().await.unwrap();
         old.fill(0, 0..10, 0).await;
         old[0].backup(old.path(8)).await.unwrap();
         let whole = fs::read(old.path(8)).unwrap();
@@ -108,6 +109,7 @@ async fn a_machine_on_disk_is_restored_and_recovered(engine: Engine) {
         async |list: List, options: Options| Replica::open_on_disk(Stored(list, Arc::<Disk>::default()), options).await;
     let [mut old, restored, recovered] = [(); 3].map(|()| Cluster::of_one(engine));
     old.replicas.insert(0, open(List::default(), old.options(0)).await.unwrap());
+    old[0].ready().await.unwrap();
     // The backup has several chunks.
     old.fill(0, 0..20_000, 0).await;
     old[0].backup(old.path(8)).await.unwrap();
