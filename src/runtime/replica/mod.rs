@@ -148,11 +148,12 @@ pub use shared::status::Status;
 pub use start::options::Options;
 pub use start::sandbox::Sandbox;
 pub use start::seed::Recovery;
+pub(super) use storage::RECORD;
 #[cfg(feature = "simulation")]
 pub use testing::check_machine::check_machine;
-pub use values::upgrade::Upgrade;
 #[cfg(feature = "simulation")]
-pub(super) use {storage::RECORD, testing::observed};
+pub(super) use testing::observed;
+pub use values::upgrade::Upgrade;
 
 /// The maximum size of an encoded command or query, in bytes: 1 MiB.
 pub const COMMAND_LIMIT: usize = 1 << 20;
