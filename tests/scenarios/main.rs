@@ -107,7 +107,9 @@ impl MemoryStateMachine for Forgetful {
 async fn state_that_a_snapshot_omits_is_reported_with_the_seed_and_few_events() {
     let check = tokio::spawn(async { Scenario::in_memory(Forgetful::default, drop).check(1..10).await });
     let message = check.await.unwrap_err().into_panic().downcast::<String>().unwrap();
-    assert!(message.starts_with("seed ") && message.contains("the states differ"), "{message}");
+    // The replica's own check of its replay may be faster than the oracle.
+    let names_cause = message.contains("the states differ") || message.contains("a snapshot omits state");
+    assert!(message.starts_with("seed ") && names_cause, "{message}");
     assert!((3..10).contains(&message.lines().count()), "{message}");
 }
 

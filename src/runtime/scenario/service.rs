@@ -162,6 +162,8 @@ impl From<replica::Error> for Exit {
             replica::Error::LostState(evidence) => Exit::LostState(evidence),
             replica::Error::Diverged(evidence) => Exit::Diverged(evidence),
             error if error.to_string().contains("run a newer") => Exit::Outdated(error.to_string()),
+            // A cluster that the next release has founded may have its types before its version takes effect.
+            replica::Error::Invalid(reason) if reason.starts_with("the types of version") => Exit::Outdated(reason),
             error => Exit::Failed(error.to_string()),
         }
     }
