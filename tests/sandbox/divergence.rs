@@ -3,6 +3,7 @@
 use crate::chain::{Chain, FAULTY};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
 use synod::runtime::replica::{Error, MemoryStateMachine, Replica, Replicated, Sandbox};
 use tokio::time::{sleep, timeout};
@@ -71,7 +72,6 @@ enum Move {
     Enqueue,
     /// Has another effect on a faulty replica: another number.
     Miscount,
-    Clear,
     CountOrder,
 }
 
@@ -92,7 +92,6 @@ impl MemoryStateMachine for Player {
             Move::Write(letter) => _ = board.letters.insert(letter),
             Move::Enqueue => board.queue.extend(if *is_faulty { [2, 1] } else { [1, 2] }),
             Move::Miscount => board.queue.push_back(u8::from(*is_faulty)),
-            Move::Clear => board.queue.clear(),
             Move::CountOrder => board.order_counts = true,
         }
     }
@@ -148,15 +147,11 @@ async fn hash_containers_are_neither_reported_nor_stop_a_replica() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn another_order_is_reported_and_stops_a_replica_only_by_the_applications_digest() {
+async fn another_order_counts_only_by_the_applications_digest() {
     let sandbox = Sandbox::new(3);
     let all = players(&sandbox).await;
-    play(&all, Move::Mark(0)).await;
     play(&all, Move::Enqueue).await;
-    assert_eq!(reported(&all), [[2].into(), [2].into(), [0, 1].into()]);
-    play(&all, Move::Clear).await;
     assert!(reported(&all).iter().all(BTreeSet::is_empty));
-    play(&all, Move::Enqueue).await;
     assert!(diverged(&all).await.is_empty());
     play(&all, Move::CountOrder).await;
     assert_eq!(diverged(&all).await, [2]);
@@ -167,16 +162,51 @@ async fn another_order_is_reported_and_stops_a_replica_only_by_the_applications_
 async fn differences_are_found_under_a_steady_load() {
     let sandbox = Sandbox::new(3);
     let all = players(&sandbox).await;
-    let load = async |command| {
-        all[0].propose(command).await.unwrap();
-        for _ in 0..300 {
-            // A leader that stops may leave a proposal unanswered.
-            _ = all[0].propose(Move::Mark(0)).await;
-            sleep(Duration::from_millis(50)).await;
-        }
-    };
-    load(Move::Enqueue).await;
-    assert_eq!(reported(&all)[0], [2].into());
-    load(Move::Miscount).await;
+    all[0].propose(Move::Miscount).await.unwrap();
+    for _ in 0..300 {
+        // A leader that stops may leave a proposal unanswered.
+        _ = all[0].propose(Move::Mark(0)).await;
+        sleep(Duration::from_millis(50)).await;
+    }
     assert_eq!(diverged(&all).await, [2]);
+}
+
+static DECODINGS: AtomicUsize = AtomicUsize::new(0);
+
+#[derive(Default, Serialize, Deserialize)]
+struct Directory(#[serde(deserialize_with = "counted")] HashMap<u16, Vec<u16>>);
+
+fn counted<'d, D: serde::Deserializer<'d>>(deserializer: D) -> Result<HashMap<u16, Vec<u16>>, D::Error> {
+    DECODINGS.fetch_add(1, Relaxed);
+    HashMap::deserialize(deserializer)
+}
+
+impl MemoryStateMachine for Directory {
+    type Command = u16;
+    type Output = ();
+    type Query = ();
+    type Answer = ();
+
+    fn apply(&mut self, _: u64, count: u16) {
+        self.0.extend((0..count).map(|key| (key, vec![key, count])));
+    }
+
+    fn query(&self, (): ()) {}
+}
+
+#[tokio::test(start_paused = true)]
+async fn comparing_equal_hash_maps_decodes_no_state() {
+    let sandbox = Sandbox::new(3);
+    let open = |id| Replicated::open(Directory::default(), sandbox.options(id));
+    let all = tokio::try_join!(open(0), open(1), open(2)).unwrap();
+    all.0.propose(100).await.unwrap();
+    // Each replica verifies a snapshot before its first command.
+    tokio::try_join!(all.1.read(()), all.2.read(())).unwrap();
+    let before = DECODINGS.load(Relaxed);
+    // The replicas never fall idle, which would make them verify a snapshot.
+    for _ in 0..300 {
+        all.0.propose(1).await.unwrap();
+        sleep(Duration::from_millis(50)).await;
+    }
+    assert_eq!(DECODINGS.load(Relaxed), before);
 }

@@ -13,6 +13,7 @@ mod services;
 
 use serde::{Deserialize, Serialize};
 use services::scenario;
+use std::collections::HashSet;
 use std::num::NonZeroUsize;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, UNIX_EPOCH};
@@ -117,4 +118,27 @@ async fn state_that_a_snapshot_omits_is_reported_with_the_seed_and_few_events() 
 #[should_panic(expected = "start_paused")]
 async fn a_running_clock_is_refused() {
     scenario(0).run(0).await;
+}
+
+/// Each process queues the members of a hash set in an order of its own.
+#[derive(Default, Serialize, Deserialize)]
+struct Unordered(Vec<u8>);
+
+impl MemoryStateMachine for Unordered {
+    type Command = ();
+    type Output = ();
+    type Query = ();
+    type Answer = ();
+
+    fn apply(&mut self, _: u64, (): ()) {
+        self.0 = HashSet::<u8>::from_iter(0..20).into_iter().collect();
+    }
+
+    fn query(&self, (): ()) {}
+}
+
+#[tokio::test(start_paused = true)]
+#[should_panic(expected = "has another order")]
+async fn a_list_in_the_order_of_a_hash_set_is_reported() {
+    Scenario::in_memory(Unordered::default, drop).check(1..10).await;
 }

@@ -10,9 +10,6 @@ use serde::{Serialize, ser};
 pub(crate) struct Digest {
     /// Treats every sequence and map as a multiset. Replicas of all releases compare it.
     pub content: u64,
-    /// Covers the order in all sequences and maps. If it is equal too, there is no need to ask where
-    /// [the order counts](super::order).
-    pub layout: u64,
     /// The digest that a machine in memory has supplied.
     pub application: Option<u64>,
 }
@@ -27,17 +24,10 @@ impl Digest {
         Digest { content, ..Digest::default() }
     }
 
-    /// Returns whether the values are equal, apart from any order.
-    pub fn matches(&self, other: &Self) -> bool {
-        self.content == other.content
-    }
-
-    /// Adds a child. The order of the calls matters only for the layout.
+    /// Adds a child. The order of the calls does not matter.
     #[inline]
     pub fn insert(&mut self, key: u64, child: Self) {
-        let content = mix(mix(key) ^ child.content);
-        self.content = self.content.wrapping_add(content);
-        self.layout = mix(self.layout ^ content).wrapping_add(child.layout);
+        self.content = self.content.wrapping_add(mix(mix(key) ^ child.content));
     }
 }
 

@@ -1,4 +1,4 @@
-//! The expensive questions about a state, which a replica asks only when its digest differs from another's.
+//! The expensive questions about a state, which take several decodings. A healthy replica that serves asks none.
 
 use super::input::Input;
 use super::ser::Writer;
@@ -15,7 +15,7 @@ const COPIED_BYTES: usize = 64 << 20;
 
 /// A state without its type.
 pub(crate) trait Specimen {
-    /// Returns a hash of the order in the collections [where it counts](order).
+    /// Returns a hash of the order in the collections [where it counts](order). Only the simulation asks that.
     fn order(&self) -> Result<u64, Error>;
 
     /// Returns whether decoded copies of the state match its [`Digest`]. They do not if, for example, it writes a hash
@@ -47,6 +47,6 @@ impl<T: Serialize + DeserializeOwned> Specimen for Typed<'_, T> {
         let snapshot: &T = (*self.snapshot).borrow();
         let (Ok(digest), Ok(bytes)) = (Digest::of(snapshot), Encoding::Cbor.encode(snapshot)) else { return false };
         let copy = || Digest::of(&(self.restore)(decode(&bytes)?));
-        (0..(COPIED_BYTES / bytes.len()).clamp(2, MAX_COPIES)).all(|_| copy().is_ok_and(|copy| copy.matches(&digest)))
+        (0..(COPIED_BYTES / bytes.len()).clamp(2, MAX_COPIES)).all(|_| copy().is_ok_and(|copy| copy == digest))
     }
 }

@@ -18,9 +18,6 @@ const IDLE_RATIO: u32 = 100;
 pub struct Comparison {
     equal: BTreeSet<usize>,
     different: BTreeSet<usize>,
-    /// Those of the equal members that have a sequence in another order. Only replicas find any.
-    #[serde(skip)]
-    reordered: BTreeSet<usize>,
 }
 
 impl Comparison {
@@ -42,23 +39,15 @@ impl Comparison {
 
     /// Records a result, and returns whether it is a new difference.
     pub fn record(&mut self, peer: usize, is_equal: bool) -> bool {
-        let Comparison { equal, different, .. } = self;
+        let Comparison { equal, different } = self;
         let (now, before) = if is_equal { (equal, different) } else { (different, equal) };
         before.remove(&peer);
         now.insert(peer) && !is_equal
     }
 
-    /// Records whether a state differs in order alone, and returns whether that is new.
-    pub(in crate::runtime) fn record_order(&mut self, peer: usize, differs: bool) -> bool {
-        if !differs {
-            self.reordered.remove(&peer);
-        }
-        differs && self.reordered.insert(peer)
-    }
-
     /// Forgets the nodes that have left.
     pub fn retain(&mut self, members: Configuration) {
-        for peers in [&mut self.equal, &mut self.different, &mut self.reordered] {
+        for peers in [&mut self.equal, &mut self.different] {
             peers.retain(|peer| members.members().contains(Id::from(*peer)));
         }
     }
@@ -66,10 +55,5 @@ impl Comparison {
     /// Returns the members whose state differs from this node's.
     pub fn different(&self) -> &BTreeSet<usize> {
         &self.different
-    }
-
-    /// Returns the members whose state differs from this node's in order alone.
-    pub(in crate::runtime) fn reordered(&self) -> &BTreeSet<usize> {
-        &self.reordered
     }
 }

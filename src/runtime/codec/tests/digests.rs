@@ -5,7 +5,7 @@ use std::collections::{HashSet, VecDeque};
 use std::hash::{BuildHasherDefault, DefaultHasher};
 
 fn matches<T: Serialize>(one: T, other: T) -> bool {
-    Digest::of(&one).unwrap().matches(&Digest::of(&other).unwrap())
+    Digest::of(&one).unwrap() == Digest::of(&other).unwrap()
 }
 
 fn order<T: Serialize + DeserializeOwned>(state: T) -> u64 {

@@ -314,13 +314,13 @@ fn check_replicas(seed: u64) -> bool {
     };
     let (digest, order) = state(|_| {});
     let (equal, equal_order) = state(|record| record.fixed.reserve(100));
-    assert!(digest.matches(&equal), "seed {seed}: {of:?}");
+    assert_eq!(digest, equal, "seed {seed}: {of:?}");
     assert_eq!(order, equal_order, "seed {seed}: {of:?}");
     if records > 0 {
         let (reordered, other_order) = state(|record| record.queue.swap(0, 1));
-        assert!(digest.matches(&reordered), "seed {seed}: {of:?}");
-        assert!(digest.layout != reordered.layout && order != other_order, "seed {seed}: {of:?}");
-        assert!(!digest.matches(&state(|record| record.limit += 1).0), "seed {seed}: {of:?}");
+        assert_eq!(digest, reordered, "seed {seed}: {of:?}");
+        assert_ne!(order, other_order, "seed {seed}: {of:?}");
+        assert_ne!(digest, state(|record| record.limit += 1).0, "seed {seed}: {of:?}");
     }
     records > 0
 }

@@ -3,10 +3,9 @@
 //! The leader puts a [marker](Command::Compare) into the log. Each replica publishes the digest of its state there.
 //!
 //! A replica stops only if its serialized state differs apart from any order, or if the application's digest differs.
-//! A difference in order alone is reported.
 //!
-//! Digests are cheap. If they differ, the replica also examines its state, which takes several decodings: at once if it
-//! has applied nothing since, and otherwise at the next marker.
+//! Before it stops, it checks that decoded copies of its state have the same digest. It does that at once if it has
+//! applied nothing since the marker, and otherwise at the next one.
 
 mod sample;
 #[cfg(test)]
@@ -16,7 +15,6 @@ pub(super) use sample::Sample;
 
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
-use crate::runtime::codec::Specimen;
 use crate::runtime::env::{self, Tunable, lock};
 use crate::runtime::host::Comparison;
 use crate::runtime::replica::error::Error;
@@ -50,8 +48,6 @@ pub(super) struct Auditor {
     next_digest: Instant,
     /// Set while this replica differs from the others, and they do not agree either.
     stop_at: Option<Instant>,
-    /// Whether a peer has the same state with some sequence or map in another order.
-    needs_order: bool,
     /// Whether this replica would stop if its digest were reproducible.
     needs_proof: bool,
 }
@@ -66,7 +62,6 @@ impl Auditor {
             next_marker: Instant::now(),
             next_digest: Instant::now(),
             stop_at: None,
-            needs_order: false,
             needs_proof: false,
         };
         auditor.reset();
@@ -92,25 +87,10 @@ impl Auditor {
         self.publish((self.latest[&self.shared.id].0, sample));
     }
 
-    /// Returns the last sample, if its state is still at this index and must be examined.
+    /// Returns the last sample, if its state is still at this index and must be shown to be reproducible.
     pub fn unexamined(&self, applied: u64) -> Option<Sample> {
         let sample = self.latest.get(&self.shared.id)?.1.filter(|sample| sample.index == applied)?;
-        let lacks_order = self.needs_order && !sample.is_order_examined;
-        (lacks_order || self.needs_proof && sample.is_reproducible.is_none()).then_some(sample)
-    }
-
-    /// Returns a function that completes an [unexamined](Self::unexamined) sample from its state.
-    pub fn examination(&self, mut sample: Sample) -> impl FnOnce(Option<&dyn Specimen>) -> Sample + use<> {
-        let Auditor { needs_order, needs_proof, .. } = *self;
-        move |state| {
-            if needs_order && !sample.is_order_examined {
-                sample.set_order(state.and_then(|state| state.order().ok()));
-            }
-            if needs_proof && sample.is_reproducible.is_none() {
-                sample.is_reproducible = Some(state.is_none_or(Specimen::is_reproducible));
-            }
-            sample
-        }
+        (self.needs_proof && sample.is_reproducible.is_none()).then_some(sample)
     }
 
     /// Compares the digests, and returns a marker if this replica must propose one.
@@ -153,26 +133,14 @@ impl Auditor {
         }
     }
 
-    fn report(&mut self, configuration: Configuration) {
+    fn report(&self, configuration: Configuration) {
         let id = self.shared.id;
         let mut comparison = lock(&self.shared.comparison);
-        self.needs_order = false;
         for peer in configuration.members().iter().map(usize::from).filter(|peer| *peer != id) {
-            let pairs = self.rounds.values().rev().filter_map(|samples| samples.get(&id).zip(samples.get(&peer)));
-            let mut pairs = pairs.filter(|(own, other)| own.format == other.format).peekable();
-            let Some((own, other)) = pairs.peek() else { continue };
+            let mut pairs = self.rounds.values().rev().filter_map(|samples| samples.get(&id).zip(samples.get(&peer)));
+            let Some((own, other)) = pairs.find(|(own, other)| own.format == other.format) else { continue };
             if comparison.record(peer, own.matches(other)) {
                 tracing::error!(replica = id, "the state of replica {peer} differs after command {}", own.index);
-            }
-            self.needs_order |= own.has_other_layout(other);
-            if let Some((index, differs)) = pairs.find_map(|(own, it)| Some((own.index, own.has_other_order(it)?)))
-                && comparison.record_order(peer, differs)
-            {
-                tracing::error!(
-                    replica = id,
-                    "the state of replica {peer} has the same elements in another order after command {index}; check \
-                     that `apply` does not depend on the order of a hash map or a hash set"
-                );
             }
         }
         comparison.retain(configuration);

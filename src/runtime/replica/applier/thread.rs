@@ -285,9 +285,10 @@ impl<A: Application> Thread<A> {
 
     fn examine(&mut self) {
         let sample = self.auditor.unexamined(self.applied).filter(|sample| sample.format == self.state_format());
-        if let Some(examination) = sample.map(|sample| self.auditor.examination(sample)) {
+        if let Some(mut sample) = sample {
             let start = Instant::now();
-            let sample = self.saving(|machine| examination(machine.specimen().as_deref()));
+            let is_reproducible = self.saving(|machine| machine.specimen().is_none_or(|state| state.is_reproducible()));
+            sample.is_reproducible = Some(is_reproducible);
             self.auditor.record(Some(sample), start.elapsed());
         }
     }

@@ -78,10 +78,9 @@ pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
     /// Returns a checksum of the state, which replicas [compare](crate::runtime::replica::Options::compare_states) in
     /// addition to the serialized state. A replica whose checksum differs from the others' stops.
     ///
-    /// Implement it to make an order count: by default, a queue in another order is only
-    /// [reported](crate::runtime::replica::Status::state_differs). The checksum must be the same in every process and
-    /// build, which `std`'s hashers do not promise. A release that computes it differently needs a new
-    /// [version](crate::runtime::replica::Upgrade). Commands wait while it is computed.
+    /// Implement it to make an order count: by default, replicas do not notice a queue in another order. The checksum
+    /// must be the same in every process and build, which `std`'s hashers do not promise. A release that computes it
+    /// differently needs a new [version](crate::runtime::replica::Upgrade). Commands wait while it is computed.
     fn state_digest(&self) -> Option<u64> {
         None
     }

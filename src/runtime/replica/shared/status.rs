@@ -50,8 +50,7 @@ pub struct Status {
     /// leader. It is zero while they exchange heartbeats, and counts from the change of leader at the earliest.
     pub last_contact: BTreeMap<usize, Duration>,
     /// The members whose state differed from this replica's when they were last
-    /// [compared](super::Options::compare_states), if only in the order of a queue or a list. Their number is the
-    /// gauge `synod_replica_state_differs`.
+    /// [compared](super::Options::compare_states). Their number is the gauge `synod_replica_state_differs`.
     pub state_differs: BTreeSet<usize>,
     /// The version of Synod that each member ran when it last connected to this replica, and this replica's own. It is
     /// `None` for a member that has not connected yet.
@@ -94,7 +93,7 @@ impl Reporter {
             follower_lag: others.map(|(id, matched)| (usize::from(*id), last.saturating_sub(*matched))).collect(),
             last_contact: self.last_contact(shared, &view),
             synod_versions: shared.members.synod_versions(),
-            state_differs: comparison.different() | comparison.reordered(),
+            state_differs: comparison.different().clone(),
             term: figures.term,
             last_log_index: last,
             committed_log_index: figures.committed_log_index,

@@ -180,20 +180,15 @@ impl Options {
     /// | difference | result |
     /// | --- | --- |
     /// | in any value, or in the machine's own `state_digest` | The replica stops. |
-    /// | only in the order of a queue, a list or another collection that keeps its order | It is reported. |
-    /// | only in the order of a hash map or a hash set | Nothing happens. |
+    /// | only in the order of a sequence or a map | Nothing happens. |
     /// | in a state whose decoded copy differs too, such as a hash set that is saved as one string | It is reported. |
     ///
-    /// A report is a line in the log, and an entry in [`Status::state_differs`](super::Status::state_differs). To stop
-    /// a replica whose queue has another order, hash the queue in
-    /// [`state_digest`](super::MemoryStateMachine::state_digest). During the trial of an [`Upgrade`], a difference
-    /// stops no replica, and is reported only if snapshots are not converted.
+    /// A report is a line in the log, and an entry in [`Status::state_differs`](super::Status::state_differs). During
+    /// the trial of an [`Upgrade`], a difference stops no replica, and is reported only if snapshots are not converted.
     ///
-    /// Serde does not say whether an order matters, so the replica asks the type. It decodes a snapshot in which each
-    /// sequence is reversed and has one element twice. A queue keeps that, and a set does not. A map or a set that
-    /// keeps the order of insertion is recognized from 8 entries on. This takes one decoding for each level of nested
-    /// collections, up to 16. It happens only while a peer has some collection in another order, as it always has with
-    /// a hash container. The time counts toward the interval.
+    /// Serde does not say whether an order matters. To stop a replica whose queue has another order, hash the queue in
+    /// [`state_digest`](super::MemoryStateMachine::state_digest). [`check_machine`](super::check_machine) and the
+    /// simulation find such a fault without that.
     ///
     /// # Which replica stops
     ///

@@ -68,6 +68,9 @@ pub struct Output {
     pub index: u64,
     /// A digest of the state at that index. A large state has one only at some indices.
     pub state: Option<u64>,
+    /// In the output of [`Query::State`] for a machine in memory: the digest of its content, and that of the order in
+    /// the collections where it counts.
+    pub order: Option<(u64, u64)>,
     /// The version of the program, and its base while it is on trial. States must be equal if this is.
     pub lineage: (u32, Option<u64>),
     /// The version that governed the command.
@@ -357,8 +360,9 @@ impl<A: Application> Application for Observed<A> {
             std::panic::resume_unwind(Box::new("the query is faulty"));
         }
         let needs_state = number == Query::State as u64;
-        let is_compared = needs_state && self.machine.digest()?.is_some();
-        Ok(Some(Output { is_compared, ..self.output(needs_state)? }))
+        let digest = if needs_state { self.machine.digest()? } else { None };
+        let order = digest.and_then(|digest| Some((digest.content, self.machine.specimen()?.order().ok()?)));
+        Ok(Some(Output { is_compared: digest.is_some(), order, ..self.output(needs_state)? }))
     }
 
     fn state(&self) -> &dyn Any {

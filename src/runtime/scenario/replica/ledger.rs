@@ -8,12 +8,16 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::Instant;
 
+type Lineage = (u32, Option<u64>);
+
 #[derive(Default)]
 pub(super) struct Ledger {
     /// The number of the command at each index, and the version that governed it.
     log: BTreeMap<u64, (u64, u32)>,
     /// The digest of the state at each index, for each [lineage](Output::lineage).
-    states: BTreeMap<(u64, (u32, Option<u64>)), u64>,
+    states: BTreeMap<(u64, Lineage), u64>,
+    /// The digest of the [order](Output::order) at each index, for each lineage and digest of the content.
+    orders: BTreeMap<(u64, Lineage, u64), u64>,
     commands: BTreeMap<u64, Command>,
     /// The time of the command at each index.
     times: BTreeMap<u64, u64>,
@@ -54,6 +58,7 @@ impl Ledger {
         let states = self.states.range(..=(index, (0, None))).map(|(key, state)| (*key, *state)).collect();
         Ledger {
             states,
+            orders: BTreeMap::new(),
             log: self.log.range(..=index).map(|(index, entry)| (*index, *entry)).collect(),
             commands,
             times: self.times.range(..=index).map(|(index, time)| (*index, *time)).collect(),
@@ -210,7 +215,18 @@ impl Ledger {
         let Some(state) = state.filter(|_| !is_exempt) else { return Ok(()) };
         let other = *self.states.entry((index, lineage)).or_insert(state);
         let hint = "check that `apply` is deterministic, and that a snapshot has the whole state";
-        if state == other { Ok(()) } else { Err(format!("the states differ: at index {index}; {hint}")) }
+        if state != other {
+            return Err(format!("the states differ: at index {index}; {hint}"));
+        }
+        match output.order {
+            Some((content, order)) if *self.orders.entry((index, lineage, content)).or_insert(order) != order => {
+                Err(format!(
+                    "the states differ: at index {index}, a queue or a list has another order; check that `apply` does \
+                     not depend on the order of a hash map or a hash set"
+                ))
+            }
+            _ => Ok(()),
+        }
     }
 }
 
@@ -224,7 +240,7 @@ mod tests {
 
     #[test]
     fn each_violation_is_reported() {
-        let violations: [(&str, fn(&mut Ledger) -> Result<(), String>); 16] = [
+        let violations: [(&str, fn(&mut Ledger) -> Result<(), String>); 17] = [
             ("foreign", |it| it.apply(0, 9, at(6, 0))),
             ("logs differ", |it| it.apply(0, 2, at(5, 0))),
             ("twice", |it| it.apply(0, 1, at(6, 0))),
@@ -233,6 +249,10 @@ mod tests {
             ("linearizable", |it| it.apply(0, 2, at(4, 0))),
             ("states differ", |it| it.apply(0, 1, at(5, 1))),
             ("states differ", |it| it.read(0, 5, at(5, 1))),
+            ("another order", |it| {
+                it.read(0, 5, Output { order: Some((7, 1)), ..at(5, 0) }).unwrap();
+                it.read(1, 5, Output { order: Some((7, 2)), ..at(5, 0) })
+            }),
             ("versions differ", |it| it.apply(0, 1, Output { version: 1, ..at(5, 0) })),
             ("times differ", |it| it.apply(0, 1, Output { time: 101, ..at(5, 0) })),
             ("decreases", |it| it.apply(0, 2, Output { time: 99, ..at(6, 0) })),

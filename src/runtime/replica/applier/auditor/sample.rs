@@ -22,17 +22,14 @@ pub(in crate::runtime::replica::applier) struct Sample {
     /// Whether another `content` on a peer proves a difference, once that is known.
     #[serde(skip)]
     pub is_reproducible: Option<bool>,
-    #[serde(skip)]
-    pub is_order_examined: bool,
 }
 
-/// A publication has little room, and these hashes only decide a report, so they have 32 bits.
+/// Only a machine in memory with a digest of its own has them.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 struct Details {
     application: Option<u64>,
-    layout: u32,
-    /// The order where it counts. It is computed only if a peer has another layout.
-    order: Option<u32>,
+    /// Always empty. Synod 0.1.1 expects them.
+    reserved: (u32, Option<u32>),
 }
 
 impl Sample {
@@ -43,9 +40,8 @@ impl Sample {
             is_on_trial,
             content: digest.content,
             reserved: (0, 0),
-            details: Some(Details { application: digest.application, layout: digest.layout as u32, order: None }),
+            details: digest.application.map(|digest| Details { application: Some(digest), reserved: (0, None) }),
             is_reproducible: None,
-            is_order_examined: false,
         }
     }
 
@@ -54,28 +50,8 @@ impl Sample {
         self.details?.application
     }
 
-    pub fn set_order(&mut self, order: Option<u64>) {
-        self.is_order_examined = true;
-        if let Some(details) = &mut self.details {
-            details.order = order.map(|order| order as u32);
-        }
-    }
-
     /// Returns whether the states are equal apart from any order, and by the application's digests if both have one.
     pub fn matches(&self, other: &Self) -> bool {
         self.content == other.content && self.application().zip(other.application()).is_none_or(|(one, it)| one == it)
-    }
-
-    /// Returns whether the states match, and have some sequence or map in another order.
-    pub fn has_other_layout(&self, other: &Self) -> bool {
-        self.matches(other) && self.details.zip(other.details).is_some_and(|(one, it)| one.layout != it.layout)
-    }
-
-    /// Returns whether the states differ only in an order that counts, or `None` until both have been examined.
-    pub fn has_other_order(&self, other: &Self) -> Option<bool> {
-        if !self.has_other_layout(other) {
-            return Some(false);
-        }
-        Some(self.details?.order? != other.details?.order?)
     }
 }
