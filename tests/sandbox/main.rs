@@ -11,6 +11,7 @@ mod encodings;
 mod features;
 mod founding;
 mod handles;
+mod initial_states;
 mod layouts;
 mod locks;
 mod orchestrator;

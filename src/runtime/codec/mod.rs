@@ -40,7 +40,7 @@ pub(super) use large::cbor_length;
 pub(super) use new_fields::without_new_fields;
 pub(super) use new_variants::new_variant;
 pub(super) use shape::{Format, Shape};
-pub(super) use specimen::{Specimen, specimen};
+pub(super) use specimen::{Fingerprint, Specimen, specimen};
 
 use super::env::stack::StackLimit;
 use defaults::Truncated;

@@ -2,9 +2,10 @@
 
 use super::input::Input;
 use super::ser::Writer;
-use super::{Digest, Encoding, Error, de, decode, order};
+use super::{Digest, Encoding, Error, canonical, de, decode, order};
+use crate::merkle;
 use crate::runtime::env::stack::StackLimit;
-use serde::{Serialize, de::DeserializeOwned};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::borrow::Borrow;
 
 /// A small hash set has the same order in a copy every other time, so one copy proves little.
@@ -21,6 +22,28 @@ pub(crate) trait Specimen {
     /// Returns whether decoded copies of the state match its [`Digest`]. They do not if, for example, it writes a hash
     /// set as one string. Another digest on a peer then says nothing.
     fn is_reproducible(&self) -> bool;
+
+    /// Returns a hash of the [canonical] encoding, in which the order of sequences counts. It takes no decoding.
+    fn ordered_digest(&self) -> Result<u64, Error>;
+
+    fn fingerprint(&self) -> Fingerprint;
+}
+
+/// The digests by which other processes can recognize a state. One is missing if decoded copies have another.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Fingerprint {
+    /// See [`Specimen::ordered_digest`].
+    pub ordered: Option<u64>,
+    /// See [`Digest::content`].
+    content: Option<u64>,
+}
+
+impl Fingerprint {
+    /// Returns whether two states of one type are known to differ.
+    pub fn contradicts(&self, other: &Self) -> bool {
+        let differ = |own: Option<u64>, other: Option<u64>| own.zip(other).is_some_and(|(own, other)| own != other);
+        differ(self.ordered, other.ordered) || differ(self.content, other.content)
+    }
 }
 
 /// `restore` takes a decoded snapshot, and returns the snapshot of a machine that has been restored from it.
@@ -44,9 +67,40 @@ impl<T: Serialize + DeserializeOwned> Specimen for Typed<'_, T> {
     }
 
     fn is_reproducible(&self) -> bool {
-        let snapshot: &T = (*self.snapshot).borrow();
-        let (Ok(digest), Ok(bytes)) = (Digest::of(snapshot), Encoding::Cbor.encode(snapshot)) else { return false };
-        let copy = || Digest::of(&(self.restore)(decode(&bytes)?));
-        (0..(COPIED_BYTES / bytes.len()).clamp(2, MAX_COPIES)).all(|_| copy().is_ok_and(|copy| copy == digest))
+        self.reproducible(content_digest).is_some()
     }
+
+    fn ordered_digest(&self) -> Result<u64, Error> {
+        ordered_digest::<T>((*self.snapshot).borrow())
+    }
+
+    fn fingerprint(&self) -> Fingerprint {
+        let ordered = self.reproducible(ordered_digest);
+        let content = match ordered {
+            // Copies with the same encoding have the same content.
+            Some(_) => content_digest::<T>((*self.snapshot).borrow()).ok(),
+            None => self.reproducible(content_digest),
+        };
+        Fingerprint { ordered, content }
+    }
+}
+
+impl<T: Serialize + DeserializeOwned> Typed<'_, T> {
+    /// Returns a digest of the state, unless a decoded copy has another.
+    fn reproducible(&self, digest_of: fn(&T) -> Result<u64, Error>) -> Option<u64> {
+        let snapshot: &T = (*self.snapshot).borrow();
+        let digest = digest_of(snapshot).ok()?;
+        let bytes = Encoding::Cbor.encode(snapshot).ok()?;
+        let copies = (COPIED_BYTES / bytes.len()).clamp(2, MAX_COPIES);
+        let digest_of_copy = || digest_of(&(self.restore)(decode(&bytes)?));
+        (0..copies).all(|_| digest_of_copy().is_ok_and(|copy| copy == digest)).then_some(digest)
+    }
+}
+
+fn content_digest<T: Serialize>(value: &T) -> Result<u64, Error> {
+    Ok(Digest::of(value)?.content)
+}
+
+fn ordered_digest<T: Serialize>(value: &T) -> Result<u64, Error> {
+    Ok(merkle::digest(&canonical(value)?))
 }

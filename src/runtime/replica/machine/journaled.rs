@@ -36,7 +36,7 @@ pub(crate) trait State: Sized + Send + 'static {
     fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError>;
     fn digest(&self) -> Result<Digest, MachineError>;
     fn specimen(&self) -> Box<dyn Specimen + '_>;
-    /// Adds the state to a checksum, which must be the same in every process.
+    /// Adds the state to the checksum of the origin, which must be the same in every process and release.
     fn hash(&self, checksum: &mut crc32fast::Hasher, encoding: Encoding) -> Result<(), MachineError>;
 }
 
@@ -177,7 +177,14 @@ impl<S: State> Application for Journaled<S> {
             let mut hasher = crc32fast::Hasher::new();
             state.hash(&mut hasher, encoding).map(|()| hasher.finalize())
         };
-        Ok(checksum(&stored)? == checksum(&current)?)
+        // The cluster's origin must not change either.
+        if checksum(&stored)? != checksum(&current)? {
+            return Ok(false);
+        }
+        let stored = stored.specimen();
+        let current = current.specimen();
+        let has_same_encoding = stored.ordered_digest().ok() == current.ordered_digest().ok();
+        Ok(has_same_encoding || !stored.fingerprint().contradicts(&current.fingerprint()))
     }
 
     fn journal(&self) -> Option<&Journal> {

@@ -133,7 +133,8 @@ impl<M: MemoryStateMachine> State for Ordinary<M> {
         specimen::<M>(&self.0, |copy| copy)
     }
 
-    /// Counts the bytes of each value, because the order of a hash map differs between processes.
+    /// Counts the bytes of each value, as Synod 0.1.1 expects. Another count proves that two states differ. An equal
+    /// one proves nothing, so replicas also compare their [fingerprints](crate::runtime::codec::Fingerprint).
     fn hash(&self, checksum: &mut crc32fast::Hasher, encoding: Encoding) -> Result<(), MachineError> {
         let mut counts = [0_u64; 256];
         encoding.encode(&self.0)?.into_iter().for_each(|byte| counts[usize::from(byte)] += 1);

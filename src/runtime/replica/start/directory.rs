@@ -32,12 +32,13 @@ use std::any::type_name;
 use std::fmt::Display;
 use std::path::Path;
 
-/// Describes the program, before its machine is loaded.
+/// Describes the program, before its machine is loaded. `recorded` is the program of the last start.
 pub(super) fn describe<A: Application>(
     machine: &A,
     options: &Options,
     algorithm: &str,
     founders: usize,
+    recorded: Option<&Program>,
 ) -> Result<Program, Error> {
     let mut checksum = crc32fast::Hasher::new();
     checksum.update(format!("{algorithm} {founders}").as_bytes());
@@ -47,6 +48,7 @@ pub(super) fn describe<A: Application>(
     let build = format!("{} {} {}", env::executable(), type_name::<A>(), options.upgrades.version());
     Ok(Program {
         initial: checksum.finalize(),
+        initial_state: initial_state::fingerprint(machine, recorded.map(|program| program.initial_state)),
         formats,
         common_version: 0,
         seed: None,
@@ -149,9 +151,9 @@ struct Start<'s, A> {
 
 impl<'s, A: Application> Start<'s, A> {
     fn new(machine: &'s mut A, options: &'s Options, site: &'s Site, members: &'s Members) -> Result<Self, Error> {
-        let mut program = describe(machine, options, &site.owner.algorithm, members.founders())?;
         // A joining replica may have adopted postcard since it recorded its program.
         let recorded = members.get::<Program>(PROGRAM).map(|it| Program { has_names: members.wants_cbor(), ..it });
+        let mut program = describe(machine, options, &site.owner.algorithm, members.founders(), recorded.as_ref())?;
         members.choose_encoding(options.config.encoding).map_err(Error::Invalid)?;
         program.has_names = members.wants_cbor();
         if let Some(recorded) = &recorded {

@@ -1,7 +1,7 @@
 //! The file with the initial state of a machine in memory, with which later programs and joining replicas compare
 //! theirs.
 
-use crate::runtime::codec::Encoding;
+use crate::runtime::codec::{Encoding, Fingerprint};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::machine::application::Application;
 use crate::runtime::replica::storage::journal::CHUNK;
@@ -14,6 +14,13 @@ use crate::runtime::replica::values::upgrade::Upgrades;
 pub(super) fn matches(machine: &impl Application, file: &Medium, upgrades: &Upgrades) -> Result<bool, MachineError> {
     let Some((header, mut reader)) = file.open()? else { return Ok(true) };
     machine.is_initial_state(header.tag, Box::new(reader.chunks()), upgrades)
+}
+
+/// Returns the fingerprint of a machine that is not loaded yet. It takes many decodings, unless it is the `known` one.
+pub(super) fn fingerprint(machine: &impl Application, known: Option<Fingerprint>) -> Fingerprint {
+    let Some(state) = machine.specimen() else { return Fingerprint::default() };
+    let is_current = |known: &Fingerprint| state.ordered_digest().is_ok_and(|digest| known.ordered == Some(digest));
+    known.filter(is_current).unwrap_or_else(|| state.fingerprint())
 }
 
 /// Returns the version of the file and the encoding of its values, if it exists.

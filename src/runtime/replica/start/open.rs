@@ -48,6 +48,10 @@ impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
     /// creates its directory, listens at its address, and recovers the state from its snapshot and log. The call does
     /// not wait for a leader. The machine runs on a dedicated thread. Its `weight` and `size` are ignored.
     ///
+    /// Peers compare digests of their initial states, in which the order of sequences counts. If decoded copies of the
+    /// state have another order, as those of a hash set that is saved as a list do, no order counts. The first start
+    /// decodes up to 32 copies for that, and fewer above 2 MiB.
+    ///
     /// A new cluster starts once *all* of its replicas were opened; from then on a majority is enough. Unless all
     /// addresses are loopback, it also needs [`init`](crate::runtime::init) on the directory of one of them.
     ///

@@ -1,7 +1,7 @@
 //! What a replica records about the application, and compares with its peers and with later programs.
 
 use super::activation::Participant;
-use crate::runtime::codec::{Encoding, Format, Shape};
+use crate::runtime::codec::{Encoding, Fingerprint, Format, Shape};
 use crate::runtime::env;
 use crate::runtime::host::{Extension, Members, View};
 use crate::runtime::replica::members::roster::Roster;
@@ -32,6 +32,9 @@ pub(crate) struct Program {
     /// The origin that this program would give a new cluster. The replica has verified that it stands for the same
     /// initial state as the cluster's origin.
     pub initial: u32,
+    /// Tells apart initial states with the same origin. A machine on disk and Synod 0.1.1 have an empty one.
+    #[serde(default)]
+    pub initial_state: Fingerprint,
     /// The format of each version that the program reads. The last is its own. Only the last two are
     /// recorded, which bounds the size of an introduction.
     #[serde(serialize_with = "last_two")]
@@ -120,6 +123,9 @@ impl Program {
 
     /// Returns why two announced programs must not talk.
     pub fn objection(&self, peer: &Program) -> Option<String> {
+        if self.has_other_initial_state(peer) {
+            return Some("its initial state differs; pass the same value to `open` on every replica".into());
+        }
         let has_names = self.has_names && peer.has_names;
         self.formats.iter().find_map(|(version, format)| {
             let difference = if has_names {
@@ -131,6 +137,14 @@ impl Program {
             let remedy = if has_names { declare(*version) } else { convert(*version) };
             Some(format!("its program encodes version {version} differently: {difference}; {remedy}"))
         })
+    }
+
+    /// Another version or type may encode the same state differently, so only equal ones are compared.
+    fn has_other_initial_state(&self, peer: &Program) -> bool {
+        let state_type = |program: &Program| program.formats.last_key_value().map(|(version, it)| (*version, it.part.clone()));
+        self.initial == peer.initial
+            && self.initial_state.contradicts(&peer.initial_state)
+            && state_type(self) == state_type(peer)
     }
 
     /// Returns whether the previous program has this version, and could not read what this one writes.

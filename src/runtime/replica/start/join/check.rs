@@ -45,7 +45,7 @@ impl Description {
     /// Fails unless this machine and these options can serve in the cluster.
     pub(crate) fn check<A: Application>(&self, machine: &A, options: &Options) -> Result<(), Error> {
         let algorithm = options.algorithm::<A>();
-        let mut own = directory::describe(machine, options, &algorithm, self.founders)?;
+        let mut own = directory::describe(machine, options, &algorithm, self.founders, None)?;
         own.has_names = self.encoding == Encoding::Cbor;
         let theirs = &self.program;
         let objection = if algorithm != self.algorithm {
