@@ -238,11 +238,6 @@ hidden_changes! {
         }
         { "type": "Pay", "amount": 5 } { "type": "Pay", "amount": 5, "fee": 1 }
     }
-    a_new_variant_beside_an_alias_stops_no_replica {
-        old { pub enum Command { #[serde(alias = "Add")] Pay } }
-        new { pub enum Command { #[serde(alias = "Add")] Pay, Refund } }
-        "Pay" "Refund"
-    }
     a_new_untagged_variant_stops_no_replica {
         old { #[serde(untagged)] pub enum Command { Amount(i64) } }
         new { #[serde(untagged)] pub enum Command { Amount(i64), Note(String) } }

@@ -38,18 +38,17 @@ pub use by_encoding::ByEncoding;
 pub(super) use digest::Digest;
 pub(super) use large::cbor_length;
 pub(super) use new_fields::without_new_fields;
-pub(super) use new_variants::new_variant;
+pub(super) use new_variants::{Variant, new_variant};
 pub(super) use shape::{Format, Shape};
 pub(super) use specimen::{Fingerprint, Specimen, specimen};
 
 use super::env::stack::StackLimit;
 use defaults::Truncated;
-use input::{Input, Token};
+use input::Input;
 use ser::Writer;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::any::type_name;
-use std::collections::BTreeSet;
 use std::fmt::{self, Display};
 use std::mem::take;
 use std::ops::Range;
@@ -273,20 +272,6 @@ fn recode<T: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<Vec<u8>, Erro
 /// Returns bytes that identify a value in every process: its CBOR, with the entries of hash containers sorted.
 pub(super) fn canonical<T: Serialize>(value: &T) -> Result<Vec<u8>, Error> {
     Ok(Writer::new(Vec::new(), None).for_reading().canonical().write(value)?.0)
-}
-
-/// Returns one of these names that occurs in a value, as a variant or as any other string.
-pub(super) fn find_name<T: Serialize>(value: &T, names: &BTreeSet<String>) -> Result<Option<String>, Error> {
-    let (bytes, _) = Writer::new(Vec::new(), None).write(value)?;
-    let mut input = Input::new(&bytes);
-    while !input.is_finished() {
-        if let Token::Text(length) = input.next()?
-            && let Some(name) = names.iter().find(|name| name.as_bytes() == input.last(length))
-        {
-            return Ok(Some(name.clone()));
-        }
-    }
-    Ok(None)
 }
 
 /// Fields that are missing at the end get their `#[serde(default)]`.

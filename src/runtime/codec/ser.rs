@@ -30,6 +30,9 @@ impl minicbor::encode::Write for Buffer {
     }
 }
 
+/// Gets the name of an enum, and the position and the name of its variant.
+type VariantObserver<'s> = &'s mut dyn FnMut(&'static str, u32, &str);
+
 pub(super) struct Writer<'s> {
     encoder: Encoder,
     sink: Option<&'s mut dyn FnMut(&[u8])>,
@@ -46,6 +49,7 @@ pub(super) struct Writer<'s> {
     limit: StackLimit,
     is_canonical: bool,
     marks_collections: bool,
+    on_variant: Option<VariantObserver<'s>>,
 }
 
 impl<'s> Writer<'s> {
@@ -65,6 +69,7 @@ impl<'s> Writer<'s> {
             limit,
             is_canonical: false,
             marks_collections: false,
+            on_variant: None,
         }
     }
 
@@ -81,6 +86,10 @@ impl<'s> Writer<'s> {
     /// Gives sequences and maps an indefinite length, and only them. No tuple is written as a byte array.
     pub fn marking_collections(self) -> Self {
         Writer { marks_collections: true, ..self }
+    }
+
+    pub fn observing_variants(self, observer: VariantObserver<'s>) -> Self {
+        Writer { on_variant: Some(observer), ..self }
     }
 
     /// Returns the buffer, and the place of the first varying field.
@@ -130,7 +139,15 @@ impl<'s> Writer<'s> {
         if self.limit.is_exceeded() { Err(Error::TooDeep) } else { value.serialize(self) }
     }
 
-    fn variant(&mut self, name: &str) -> Result<&mut Self, Error> {
+    #[inline]
+    fn observe(&mut self, enumeration: &'static str, position: u32, name: &str) {
+        if let Some(observer) = &mut self.on_variant {
+            observer(enumeration, position, name);
+        }
+    }
+
+    fn variant(&mut self, enumeration: &'static str, position: u32, name: &str) -> Result<&mut Self, Error> {
+        self.observe(enumeration, position, name);
         self.item()?.map(1)?.str(name)?;
         Ok(self)
     }
@@ -140,7 +157,8 @@ impl<'s> Writer<'s> {
             return Err(Error::TooDeep);
         }
         let sorts_flattened = self.sorts_flattened;
-        let writer = || Writer { limit: self.limit, sorts_flattened, ..Writer::new(Vec::new(), None).canonical() };
+        let limit = self.limit;
+        let writer = || Writer { limit, sorts_flattened, ..Writer::new(Vec::new(), None).canonical() };
         let entries = entries.map(|entry| Ok(writer().write(&entry)?.0)).collect::<Result<Vec<_>, Error>>()?;
         self.write_sorted(entries)
     }
@@ -250,7 +268,8 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
         self.serialize_unit()
     }
 
-    fn serialize_unit_variant(self, _: &str, _: u32, name: &str) -> Result<(), Error> {
+    fn serialize_unit_variant(self, enumeration: &'static str, position: u32, name: &str) -> Result<(), Error> {
+        self.observe(enumeration, position, name);
         self.serialize_str(name)
     }
 
@@ -262,12 +281,12 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
 
     fn serialize_newtype_variant<T: Serialize + ?Sized>(
         self,
-        _: &str,
-        _: u32,
+        enumeration: &'static str,
+        position: u32,
         name: &str,
         value: &T,
     ) -> Result<(), Error> {
-        self.variant(name)?.nested(value)
+        self.variant(enumeration, position, name)?.nested(value)
     }
 
     fn serialize_seq(self, length: Option<usize>) -> Result<Compound<'w, 's>, Error> {
@@ -309,8 +328,14 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
         self.serialize_tuple(length)
     }
 
-    fn serialize_tuple_variant(self, _: &str, _: u32, name: &str, length: usize) -> Result<Compound<'w, 's>, Error> {
-        self.variant(name)?.serialize_tuple(length)
+    fn serialize_tuple_variant(
+        self,
+        enumeration: &'static str,
+        position: u32,
+        name: &str,
+        length: usize,
+    ) -> Result<Compound<'w, 's>, Error> {
+        self.variant(enumeration, position, name)?.serialize_tuple(length)
     }
 
     fn serialize_map(self, length: Option<usize>) -> Result<Compound<'w, 's>, Error> {
@@ -327,8 +352,14 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
         Ok(Compound { writer: self, has_length: true })
     }
 
-    fn serialize_struct_variant(self, _: &str, _: u32, name: &str, length: usize) -> Result<Compound<'w, 's>, Error> {
-        self.variant(name)?.serialize_struct("", length)
+    fn serialize_struct_variant(
+        self,
+        enumeration: &'static str,
+        position: u32,
+        name: &str,
+        length: usize,
+    ) -> Result<Compound<'w, 's>, Error> {
+        self.variant(enumeration, position, name)?.serialize_struct("", length)
     }
 }
 

@@ -1,10 +1,11 @@
 //! Descriptions of encoded types. Postcard has neither names nor types, so bytes of one type often decode as
 //! another: an inserted enum variant turns every later one into its neighbor. Comparing descriptions detects that.
 
-use crate::runtime::codec::type_trace::{FIELDS, VARIANTS, trace};
+use crate::runtime::codec::type_trace::{ACCEPTED, FIELDS, Naming, VARIANTS, trace};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
 
 /// The types of an application's commands and snapshot parts, or of its keys and values.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -15,9 +16,28 @@ pub(crate) struct Format {
 
 /// A type, as a tree. A key is the path to a node, such as `/2/0`. A value is the node's kind, followed by a comma and
 /// a name for each child. A part of the type that could not be traced has no node.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(transparent)]
-pub(crate) struct Shape(pub BTreeMap<String, String>);
+pub(crate) struct Shape {
+    nodes: BTreeMap<String, String>,
+    /// The names of enums are in no encoding, so they are neither stored nor compared.
+    #[serde(skip)]
+    enums: BTreeMap<String, Naming>,
+}
+
+impl PartialEq for Shape {
+    fn eq(&self, other: &Self) -> bool {
+        self.nodes == other.nodes
+    }
+}
+
+impl Eq for Shape {}
+
+impl Hash for Shape {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.nodes.hash(hasher);
+    }
+}
 
 impl Format {
     pub fn of<C: DeserializeOwned, P: DeserializeOwned>() -> Self {
@@ -36,7 +56,10 @@ impl Format {
     pub fn renaming(&self, written: &Format, is_peer: bool) -> Option<String> {
         let mut nodes = [(&self.command, &written.command), (&self.part, &written.part)]
             .into_iter()
-            .flat_map(|(new, old)| old.0.keys().filter_map(|path| new.node(path.clone()).zip(old.node(path.clone()))));
+            .flat_map(|(new, old)| {
+                old.nodes.keys().filter_map(|path| new.node(path.clone()).zip(old.node(path.clone())))
+            })
+            .filter(|(new, _)| new.kind != ACCEPTED);
         nodes.find_map(|(new, old)| {
             if new.kind != old.kind {
                 return Some(format!("a type has changed from {} to {}", old.kind, new.kind));
@@ -51,7 +74,13 @@ impl Format {
 
 impl Shape {
     pub fn of<T: DeserializeOwned>() -> Self {
-        Shape(trace::<T>(drop).shape)
+        let trace = trace::<T>(drop);
+        Shape { nodes: trace.shape, enums: trace.enums }
+    }
+
+    /// Returns whether nothing is known about the type.
+    pub fn is_empty(&self) -> bool {
+        self.nodes.is_empty()
     }
 
     /// Renamed fields and variants, and enum variants at the end, make no difference.
@@ -59,48 +88,14 @@ impl Shape {
         compare(old.node(String::new())?, self.node(String::new())?, "the type", may_append)
     }
 
-    /// Returns the names of the variants that `old` lacks. Those of an enum with aliases are unknown.
-    pub fn appended_variants(&self, old: &Shape) -> BTreeSet<String> {
-        let nodes = old.0.keys().filter_map(|path| self.node(path.clone()).zip(old.node(path.clone())));
-        let enums = nodes.filter(|(new, old)| new.kind == VARIANTS && old.kind == VARIANTS);
-        let names = enums.flat_map(|(new, old)| new.names.into_iter().skip(old.names.len()));
-        names.filter(|name| !name.is_empty()).map(String::from).collect()
-    }
-
-    /// Like [`appended_variants`](Self::appended_variants) for CBOR, in which fields and variants may move.
-    pub fn added_variants(&self, old: &Shape) -> BTreeSet<String> {
-        self.extended_enums(old).into_iter().flat_map(|(_, added)| added).map(String::from).collect()
-    }
-
-    /// Returns each enum that has [added variants](Self::added_variants): all of its variants, and those.
-    pub(super) fn extended_enums(&self, old: &Shape) -> Vec<(BTreeSet<&str>, Vec<&str>)> {
-        let mut enums = Vec::new();
-        let mut pending = Vec::from_iter(self.root().zip(old.root()));
-        while let Some((new, old)) = pending.pop() {
-            let mut added = Vec::new();
-            for (index, name) in new.names.iter().enumerate().filter(|_| new.kind == old.kind) {
-                if name.is_empty() {
-                    pending.extend(new.child(index).zip(old.child(index)));
-                } else if new.kind == VARIANTS && old.lacks(name) {
-                    added.push(*name);
-                } else {
-                    pending.extend(new.child(index).zip(old.named(name)));
-                }
-            }
-            if !added.is_empty() {
-                enums.push((BTreeSet::from_iter(new.names), added));
-            }
-        }
-        enums
-    }
-
-    /// Returns the shape of a field or a variant.
+    /// Returns the shape of a field or a variant, as a peer would announce it.
     pub fn child(&self, index: usize) -> Shape {
         let prefix = format!("/{index}");
         let within = |path: &str| {
             path.strip_prefix(&prefix).filter(|rest| rest.is_empty() || rest.starts_with('/')).map(String::from)
         };
-        Shape(self.0.iter().filter_map(|(path, node)| Some((within(path)?, node.clone()))).collect())
+        let nodes = self.nodes.iter().filter_map(|(path, node)| Some((within(path)?, node.clone()))).collect();
+        Shape { nodes, ..Shape::default() }
     }
 
     pub(super) fn root(&self) -> Option<Node<'_>> {
@@ -108,7 +103,7 @@ impl Shape {
     }
 
     fn node(&self, path: String) -> Option<Node<'_>> {
-        let mut words = self.0.get(&path)?.split(',');
+        let mut words = self.nodes.get(&path)?.split(',');
         Some(Node { shape: self, kind: words.next()?, names: words.collect(), path })
     }
 }
@@ -128,7 +123,23 @@ impl<'s> Node<'s> {
 
     /// Returns whether the names are known, and this is none of them.
     pub fn lacks(&self, name: &str) -> bool {
-        !self.names.contains(&"") && !self.names.contains(&name)
+        self.has_names() && !self.names.contains(&name)
+    }
+
+    pub fn has_names(&self) -> bool {
+        !self.names.contains(&"")
+    }
+
+    /// Returns the names of an enum's variants and their aliases, if they are known.
+    pub fn accepted_names(&self) -> Option<Vec<&'s str>> {
+        if self.has_names() {
+            return Some(self.names.clone());
+        }
+        self.shape.node(format!("{}/{ACCEPTED}", self.path)).map(|node| node.names)
+    }
+
+    pub fn naming(&self) -> Option<&'s Naming> {
+        self.shape.enums.get(&self.path)
     }
 
     pub fn child(&self, index: usize) -> Option<Node<'s>> {
@@ -271,6 +282,10 @@ mod tests {
         }
         let old = Shape::of::<(serde_json::Value, Option<First>, Old)>();
         let new = Shape::of::<(serde_json::Value, Option<Appended>, New)>();
-        assert!(new.appended_variants(&old).iter().eq(["Close", "Reset"]) && old.appended_variants(&new).is_empty());
+        for by_name in [false, true] {
+            let close = if by_name { "Appended::Close" } else { "Appended::#3" };
+            assert!(new.added_variants(&old, by_name).iter().eq([close, "type=Reset"]));
+            assert!(old.added_variants(&new, by_name).is_empty());
+        }
     }
 }

@@ -3,10 +3,11 @@
 //! The crate serde-reflection does the same, but must be given each nested enum, and fails altogether at a type that
 //! rejects its sample. Here only the rest of that sample stays unknown.
 
-use serde::de::value::{Error, MapDeserializer};
-use serde::de::{self, DeserializeOwned, DeserializeSeed, Error as _, IntoDeserializer, Visitor};
+use serde::de::value::MapDeserializer;
+use serde::de::{self, DeserializeOwned, DeserializeSeed, IntoDeserializer, Visitor};
 use std::any::type_name;
 use std::collections::{BTreeMap, VecDeque};
+use std::fmt::{self, Display};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// The limits on the size and the depth of a shape. A larger type is traced breadth-first, as far as they allow.
@@ -16,6 +17,9 @@ const DEPTH: usize = 32;
 /// The kinds of node whose children are fields and variants.
 pub(in crate::runtime) const FIELDS: &str = "struct";
 pub(in crate::runtime) const VARIANTS: &str = "enum";
+
+/// The kind and the place of the extra child of an enum with aliases, which lists all names that the enum accepts.
+pub(in crate::runtime) const ACCEPTED: &str = "accepted";
 
 /// The strings that are tried in turn, for types that parse one.
 const STRINGS: [&str; 9] = [
@@ -33,8 +37,49 @@ const STRINGS: [&str; 9] = [
 pub(in crate::runtime) struct Trace {
     /// The nodes of the type by their paths.
     pub shape: BTreeMap<String, String>,
+    /// How serde names the enum at each path.
+    pub enums: BTreeMap<String, Naming>,
     /// Whether a part of the type needs a self-describing encoding.
     pub needs_names: bool,
+}
+
+/// What a serializer learns about the enum of a variant.
+#[derive(Clone, Debug)]
+pub(in crate::runtime) enum Naming {
+    Enum(&'static str),
+    /// An internally tagged enum shows only the name of its tag.
+    Tag(String),
+}
+
+/// The reason why a sample is rejected.
+#[derive(Debug)]
+enum Error {
+    MissingField(&'static str),
+    /// It has the names that the enum accepts.
+    UnknownVariant(&'static [&'static str]),
+    Other,
+}
+
+impl Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("the type rejects the sample")
+    }
+}
+
+impl std::error::Error for Error {}
+
+impl de::Error for Error {
+    fn custom<T: Display>(_: T) -> Self {
+        Error::Other
+    }
+
+    fn missing_field(field: &'static str) -> Self {
+        Error::MissingField(field)
+    }
+
+    fn unknown_variant(_: &str, expected: &'static [&'static str]) -> Self {
+        Error::UnknownVariant(expected)
+    }
 }
 
 /// Passes each sample to `visit`.
@@ -54,7 +99,7 @@ pub(in crate::runtime) fn trace<T: DeserializeOwned>(mut visit: impl FnMut(T)) -
             }
         }
     }
-    Trace { shape: tracer.shape, needs_names: tracer.needs_names }
+    Trace { shape: tracer.shape, enums: tracer.enums, needs_names: tracer.needs_names }
 }
 
 #[derive(Default)]
@@ -68,18 +113,19 @@ struct Tracer {
     ancestors: Vec<&'static str>,
     /// The path of the last node, if that is a string.
     last_string: Option<String>,
+    last_struct: &'static str,
     /// The number of strings that were rejected at each path.
     rejected: BTreeMap<String, usize>,
-    /// The tag of the enum at each path.
-    tags: BTreeMap<String, String>,
+    /// The first field that the self-describing type at each path has missed. An enum misses its tag.
+    tags: BTreeMap<String, &'static str>,
+    enums: BTreeMap<String, Naming>,
     needs_names: bool,
 }
 
 impl Tracer {
     fn record(&mut self, kind: &str, names: &[&str]) {
-        let node = || names.iter().fold(kind.to_string(), |node, name| node + "," + &name.replace(',', " "));
         if self.shape.len() < NODES {
-            self.shape.entry(self.path.clone()).or_insert_with(node);
+            self.shape.entry(self.path.clone()).or_insert_with(|| node(kind, names));
         }
     }
 
@@ -95,7 +141,7 @@ impl Tracer {
     fn child<T>(&mut self, index: usize, visit: impl FnOnce(&mut Self) -> Result<T, Error>) -> Result<T, Error> {
         self.last_string = None;
         if self.path.matches('/').count() >= DEPTH {
-            return Err(Error::custom("too deep"));
+            return Err(Error::Other);
         }
         let length = self.path.len();
         self.path += &format!("/{index}");
@@ -118,6 +164,15 @@ impl Tracer {
         }
     }
 
+    /// Each alias leads to one position that the enum rejects. The first of those is the number of its variants.
+    fn forget_variants(&mut self, names: &[&str], rejected: usize) {
+        let place = format!("{}/{ACCEPTED}", self.path);
+        if self.shape.contains_key(&self.path) && !self.shape.contains_key(&place) {
+            self.shape.insert(place, node(ACCEPTED, names));
+            self.forget_names(VARIANTS, rejected);
+        }
+    }
+
     fn fields<'d, V: Visitor<'d>>(&mut self, names: &[&str], visitor: V) -> Result<V::Value, Error> {
         self.record(FIELDS, names);
         let mut fields = Children { tracer: self, next: 0, count: names.len() };
@@ -127,6 +182,10 @@ impl Tracer {
         }
         Ok(value)
     }
+}
+
+fn node(kind: &str, names: &[&str]) -> String {
+    names.iter().fold(kind.to_string(), |node, name| node + "," + &name.replace(',', " "))
 }
 
 macro_rules! samples {
@@ -161,26 +220,36 @@ impl<'d> de::Deserializer<'d> for &mut Tracer {
         deserialize_byte_buf "bytes" visit_bytes &[1; 16];
     }
 
-    serde::forward_to_deserialize_any!(<V: Visitor<'d>> identifier ignored_any);
+    serde::forward_to_deserialize_any!(<V: Visitor<'d>> ignored_any);
+
+    /// An adjacently tagged enum poses as a struct, whose first field is the name of the variant.
+    fn deserialize_identifier<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {
+        self.needs_names = true;
+        if let Err(Error::UnknownVariant(variants)) = visitor.visit_str("") {
+            self.record(VARIANTS, variants);
+            self.enums.insert(self.path.clone(), Naming::Enum(self.last_struct));
+        }
+        Err(Error::Other)
+    }
 
     /// An internally tagged enum names its tag in one error, and its variants in the next.
     fn deserialize_any<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {
         self.needs_names = true;
-        let tag = self.tags.get(&self.path).cloned();
-        let probe = MapDeserializer::<_, Error>::new(tag.clone().map(|tag| (tag, "")).into_iter());
-        let error = match visitor.visit_map(probe) {
-            Ok(value) => return Ok(value),
-            Err(error) => error.to_string(),
-        };
-        match (&Vec::from_iter(error.split('`').skip(1).step_by(2))[..], tag) {
-            ([tag], None) if error.starts_with("missing field") => {
-                self.tags.insert(self.path.clone(), tag.to_string());
+        let tag = self.tags.get(&self.path).copied();
+        let probe = MapDeserializer::<_, Error>::new(tag.map(|tag| (tag, "")).into_iter());
+        match (visitor.visit_map(probe), tag) {
+            (Ok(value), _) => return Ok(value),
+            (Err(Error::MissingField(tag)), None) => {
+                self.tags.insert(self.path.clone(), tag);
                 self.targets.push_front(self.target.clone());
             }
-            (["", variants @ ..], _) if error.starts_with("unknown variant") => self.record(VARIANTS, variants),
+            (Err(Error::UnknownVariant(variants)), Some(tag)) => {
+                self.record(VARIANTS, variants);
+                self.enums.insert(self.path.clone(), Naming::Tag(tag.into()));
+            }
             _ => {}
         }
-        Err(Error::custom("the encoding does not describe itself"))
+        Err(Error::Other)
     }
 
     fn deserialize_str<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {
@@ -232,15 +301,27 @@ impl<'d> de::Deserializer<'d> for &mut Tracer {
         self.deserialize_tuple(count, visitor)
     }
 
-    fn deserialize_struct<V: Visitor<'d>>(self, _: &str, names: &[&str], visitor: V) -> Result<V::Value, Error> {
+    fn deserialize_struct<V: Visitor<'d>>(
+        self,
+        name: &'static str,
+        names: &[&str],
+        visitor: V,
+    ) -> Result<V::Value, Error> {
+        self.last_struct = name;
         self.fields(names, visitor)
     }
 
-    fn deserialize_enum<V: Visitor<'d>>(self, _: &str, names: &[&str], visitor: V) -> Result<V::Value, Error> {
+    fn deserialize_enum<V: Visitor<'d>>(
+        self,
+        name: &'static str,
+        names: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, Error> {
+        self.enums.insert(self.path.clone(), Naming::Enum(name));
         // Within itself, an enum tries its variants in turn, since one of them ends the recursion.
         let nesting = self.ancestors.iter().filter(|name| **name == type_name::<V::Value>()).count();
         let index = self.choose::<V::Value>(VARIANTS, names, names.len()).unwrap_or(nesting % names.len().max(1));
-        self.within(|tracer| visitor.visit_enum(Variant { tracer, index }))
+        self.within(|tracer| visitor.visit_enum(Variant { tracer, index, names }))
     }
 
     fn is_human_readable(&self) -> bool {
@@ -274,13 +355,14 @@ impl<'d> de::MapAccess<'d> for Children<'_> {
     }
 
     fn next_value_seed<S: DeserializeSeed<'d>>(&mut self, seed: S) -> Result<S::Value, Error> {
-        de::SeqAccess::next_element_seed(self, seed)?.ok_or_else(|| Error::custom("no key was read"))
+        de::SeqAccess::next_element_seed(self, seed)?.ok_or(Error::Other)
     }
 }
 
 struct Variant<'t> {
     tracer: &'t mut Tracer,
     index: usize,
+    names: &'static [&'static str],
 }
 
 impl<'d> de::EnumAccess<'d> for Variant<'_> {
@@ -290,7 +372,7 @@ impl<'d> de::EnumAccess<'d> for Variant<'_> {
     fn variant_seed<S: DeserializeSeed<'d>>(self, seed: S) -> Result<(S::Value, Self), Error> {
         let variant = seed.deserialize((self.index as u32).into_deserializer());
         if variant.is_err() {
-            self.tracer.forget_names(VARIANTS, self.index);
+            self.tracer.forget_variants(self.names, self.index);
         }
         Ok((variant?, self))
     }

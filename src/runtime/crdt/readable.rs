@@ -52,9 +52,8 @@ fn novelty<U: Serialize + DeserializeOwned>(
 ) -> Result<Option<String>, codec::Error> {
     // Postcard has positions instead of names, and the host rejects a peer whose structs have other fields.
     let is_postcard = encoding == Encoding::Postcard;
-    let variants = if is_postcard { own.appended_variants(theirs) } else { own.added_variants(theirs) };
-    if let Some(variant) = codec::new_variant(update, own, theirs, &variants)? {
-        return Ok(Some(format!("the variant `{variant}`")));
+    if let Some(variant) = codec::new_variant(update, &own.added_variants(theirs, !is_postcard))? {
+        return Ok(Some(format!("the variant `{}`", variant.name)));
     }
     if is_postcard {
         return Ok(None);

@@ -1,7 +1,7 @@
 //! Encodes a command in a form that all members can read.
 
 use super::handle::Replica;
-use crate::runtime::codec::Encoding;
+use crate::runtime::codec::{Encoding, Variant};
 use crate::runtime::replica::COMMAND_LIMIT;
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::values::command_type::CommandType;
@@ -70,13 +70,14 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     async fn wait_for_variants(&self, command: &Blob) -> Result<(), Error> {
         let mut restrictions = self.shared.restrictions.clone();
         loop {
-            let names = restrictions.borrow_and_update().variants.clone();
-            let found = (self.command_type().find_name)(command.bytes(), &names);
-            let Some(name) = found.map_err(|error| Error::Invalid(error.to_string()))? else { return Ok(()) };
+            let added = restrictions.borrow_and_update().variants.clone();
+            let found = (self.command_type().new_variant)(command.bytes(), &added);
+            let found = found.map_err(|error| Error::Invalid(error.to_string()))?;
+            let Some(Variant { name, key }) = found else { return Ok(()) };
             match timeout(self.shared.timeout, restrictions.changed()).await {
                 Ok(Ok(())) => {}
                 Ok(Err(_)) => return Err(self.stopped().await),
-                Err(_) if restrictions.borrow().of_next_version.contains(&name) => {
+                Err(_) if restrictions.borrow().of_next_version.contains(&key) => {
                     return Err(needs_next_version(&format!("the variant `{name}`"), *self.shared.version.borrow()));
                 }
                 Err(_) => {

@@ -172,7 +172,9 @@ fn numbered_type<C: Serialize + DeserializeOwned>() -> CommandType {
             encoding::decode::<C>(&command.decode::<Command>()?.1)?;
             command.recode::<Command>(encoding)
         },
-        find_name: |command, names| (CommandType::of::<C>().find_name)(&encoding::decode::<Command>(command)?.1, names),
+        new_variant: |command, added| {
+            (CommandType::of::<C>().new_variant)(&encoding::decode::<Command>(command)?.1, added)
+        },
         without_new_fields: |command, new, old| {
             let (number, inner): Command = encoding::decode(command)?;
             let reduced = (CommandType::of::<C>().without_new_fields)(&inner, new, old)?;

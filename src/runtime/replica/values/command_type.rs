@@ -1,7 +1,7 @@
 //! The operations on an encoded command that need its type, for the parts of a replica that are not generic.
 
 use super::encoding::Blob;
-use crate::runtime::codec::{self, Encoding, Shape};
+use crate::runtime::codec::{self, Encoding, Shape, Variant};
 use crate::runtime::replica::error::MachineError;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -14,8 +14,8 @@ type Fallible<T> = Result<T, MachineError>;
 pub(crate) struct CommandType {
     /// Decodes a command, and encodes it again.
     pub recode: fn(&Blob, Encoding) -> Fallible<Blob>,
-    /// See [`codec::find_name`].
-    pub find_name: fn(&[u8], &BTreeSet<String>) -> Fallible<Option<String>>,
+    /// See [`codec::new_variant`].
+    pub new_variant: fn(&[u8], &BTreeSet<String>) -> Fallible<Option<Variant>>,
     /// See [`codec::without_new_fields`].
     pub without_new_fields: fn(&[u8], &Shape, &Shape) -> Fallible<Option<Vec<u8>>>,
 }
@@ -24,7 +24,7 @@ impl CommandType {
     pub fn of<C: Serialize + DeserializeOwned>() -> Self {
         CommandType {
             recode: Blob::recode::<C>,
-            find_name: |command, names| Ok(codec::find_name(&codec::decode::<C>(command)?, names)?),
+            new_variant: |command, added| Ok(codec::new_variant(&codec::decode::<C>(command)?, added)?),
             without_new_fields: |command, new, old| Ok(codec::without_new_fields::<C>(command, new, old)?),
         }
     }

@@ -71,8 +71,8 @@ type Convert = dyn Fn(&[u8]) -> Result<Option<Vec<u8>>, MachineError> + Send + S
 ///
 /// A record of the types decides which commands wait, which peers are rejected, and whether postcard is safe to read.
 /// It follows `Deserialize` with sample values, for up to 2,000 fields and variants. It cannot see a changed meaning,
-/// or a change beside an alias. Nor can it see a change within or behind a tagged variant, a flattened field or a field
-/// that rejects all samples.
+/// or a change beside an alias other than a new variant. Nor can it see a change within or behind a tagged variant, a
+/// flattened field or a field that rejects all samples, or the variants of a tagged enum with `#[serde(other)]`.
 #[derive(Clone)]
 #[must_use]
 pub struct Upgrade {

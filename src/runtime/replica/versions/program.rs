@@ -48,7 +48,8 @@ pub(crate) struct Program {
     /// Whether it may write CBOR, in which the names of fields and variants matter.
     #[serde(default)]
     pub has_names: bool,
-    /// The variants of its commands that the program of each member lacks, or lacked when it was last seen.
+    /// The [variants](Shape::added_variants) of its commands that the program of each member lacks, or lacked when it
+    /// was last seen.
     #[serde(default)]
     pub lacking: BTreeMap<usize, BTreeSet<String>>,
     /// Identifies the executable, the machine's type and the version. The records of earlier releases have none.
@@ -117,7 +118,7 @@ impl Program {
     fn postcard_format(&self, version: u32) -> Option<Format> {
         let own = self.formats.get(&self.version())?;
         let format = self.formats.get(&version)?;
-        let known = |shape: &Shape, current: &Shape| if shape.0.is_empty() { current.clone() } else { shape.clone() };
+        let known = |shape: &Shape, current: &Shape| if shape.is_empty() { current.clone() } else { shape.clone() };
         Some(Format { command: known(&format.command, &own.command), part: known(&format.part, &own.part) })
     }
 
@@ -141,7 +142,8 @@ impl Program {
 
     /// Another version or type may encode the same state differently, so only equal ones are compared.
     fn has_other_initial_state(&self, peer: &Program) -> bool {
-        let state_type = |program: &Program| program.formats.last_key_value().map(|(version, it)| (*version, it.part.clone()));
+        let state_type =
+            |program: &Program| program.formats.last_key_value().map(|(version, it)| (*version, it.part.clone()));
         self.initial == peer.initial
             && self.initial_state.contradicts(&peer.initial_state)
             && state_type(self) == state_type(peer)
@@ -189,7 +191,7 @@ impl Program {
         let known = |other: &'p Program| {
             let learned = other.format_in_effect.as_ref().filter(|_| other.common_version == version);
             let own = other.formats.get(&version).filter(|_| other.version() == version);
-            learned.or(own).filter(|format| !format.command.0.is_empty())
+            learned.or(own).filter(|format| !format.command.is_empty())
         };
         let Some(format) = others.into_iter().find_map(known).filter(|_| self.format_in_effect.is_none()) else {
             return false;
@@ -204,7 +206,7 @@ impl Program {
         let is_converted = upgrades.converts_commands_of(self.common_version);
         let in_effect = self.format_in_effect.as_ref().map(|format| &format.command);
         let old_command = in_effect.filter(|old| !is_converted && *old != own);
-        let of_next_version = old_command.map(|old| own.added_variants(old)).unwrap_or_default();
+        let of_next_version = old_command.map(|old| own.added_variants(old, self.has_names)).unwrap_or_default();
         let variants = self.lacking.values().flatten().chain(&of_next_version).cloned().collect();
         Restrictions { variants, of_next_version, old_command: old_command.cloned() }
     }
@@ -238,7 +240,7 @@ impl Program {
 
     fn variants_after(&self, old: &Program) -> BTreeSet<String> {
         let formats = self.formats.get(&self.version()).zip(old.formats.get(&self.version()));
-        formats.map(|(new, old)| new.command.appended_variants(&old.command)).unwrap_or_default()
+        formats.map(|(new, old)| new.command.added_variants(&old.command, self.has_names)).unwrap_or_default()
     }
 }
 
