@@ -45,7 +45,7 @@ pub(super) fn create(database: &Database) -> Result<(), Fault> {
     })
 }
 
-/// Records the name of a new log. The journal must have all entries of the previous one.
+/// Records the name of the log. A commit with an entry must follow before the log gets a record.
 pub(super) fn name_log(database: &Database, name: Name) -> Result<(), Fault> {
     guarded(|| {
         let transaction = database.begin_write()?;

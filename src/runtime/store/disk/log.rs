@@ -18,9 +18,9 @@
 //! holds both a durable record and a new one. Format 3 aligned records to 512 bytes, and such a log is still read.
 //!
 //! The journal holds the log's [name](Name): its length at the last start of the process, and a **key** that was drawn
-//! at random then. Records left by another incarnation or other storage are ignored. So are checkpointed and superseded
-//! records, which are recognized by their sequence numbers. An incomplete last record was truncated by a crash. If
-//! another record follows it, it was durable, and the [reader](super::reader) finds a gap.
+//! at random. A start keeps the key and the records. Records with another key are ignored. So are checkpointed and
+//! superseded records, which are recognized by their sequence numbers. An incomplete last record was truncated by a
+//! crash. If another record follows it, it was durable, and the [reader](super::reader) finds a gap.
 
 use super::Fault;
 use super::entry::Entry;
@@ -86,18 +86,15 @@ pub(super) struct Log {
 }
 
 impl Log {
-    /// Begins a log with this key. Unless the journal names a log already, the file beside the store is created, or
-    /// its interrupted creation is completed. A file that is there keeps its length.
-    pub fn begin(store: &Medium, key: u64, is_named: bool) -> Result<Self, Fault> {
+    /// Creates the file of a log with this key beside the store, or completes an interrupted creation. A file that is
+    /// there keeps its length.
+    pub fn create(store: &Medium, key: u64) -> Result<Self, Fault> {
         let medium = store.beside(LOG_FILE, true)?;
         if medium.len()? == 0 {
             medium.set_len(new_length())?;
         }
-        if !is_named {
-            // Preallocate by writing, so that no later sync has to wait for block allocation.
-            medium::write_again(&medium)?;
-        }
-        // Also if it is named: earlier versions named a log whose creation was interrupted before its sync.
+        // Preallocate by writing, so that no later sync has to wait for block allocation.
+        medium::write_again(&medium, 0..medium.len()?)?;
         medium::sync(&medium, store)?;
         let name = (key, medium.len()?);
         Ok(Log::empty(medium, store, name))

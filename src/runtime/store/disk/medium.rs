@@ -8,6 +8,7 @@ use crate::runtime::env::{self, Tunable};
 use redb::{BackendError, StorageBackend};
 use std::collections::BTreeMap;
 use std::io;
+use std::ops::Range;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -104,24 +105,23 @@ pub(super) fn renew(store: &Medium) -> io::Result<()> {
     for name in [PIECES_FILE, LOG_FILE] {
         match store.beside(name, false) {
             Ok(medium) => {
-                write_again(&medium)?;
+                write_again(&medium, 0..medium.len()?)?;
                 sync(&medium, store)?;
             }
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
             Err(error) => return Err(error),
         }
     }
-    write_again(store)?;
+    write_again(store, 0..store.len()?)?;
     head::note_unsynced(&**store, None)?;
     sync(store, store)
 }
 
-/// Writes all of a medium once more.
-pub(super) fn write_again(medium: &Medium) -> io::Result<()> {
-    let len = medium.len()?;
+/// Writes these bytes of a medium once more.
+pub(super) fn write_again(medium: &Medium, range: Range<u64>) -> io::Result<()> {
     let mut bytes = vec![0; CHUNK.get()];
-    for offset in (0..len).step_by(CHUNK.get()) {
-        let piece = &mut bytes[..(len - offset).min(CHUNK.get() as u64) as usize];
+    for offset in range.clone().step_by(CHUNK.get()) {
+        let piece = &mut bytes[..(range.end - offset).min(CHUNK.get() as u64) as usize];
         medium.read(offset, piece)?;
         medium.write(offset, piece)?;
     }

@@ -51,8 +51,11 @@
 //! database's file takes one more `fsync`, and opening and closing take a few.
 //!
 //! An entry stays in the log until a later value supersedes it. When the log is full, its oldest entries are copied to
-//! the database [between saves](Store::catch_up). A start copies all of them, and needs that much free space. The log
-//! has 4 MiB until it fills up with entries that average at least 1 KiB. Then it grows to 64 MiB.
+//! the database [between saves](Store::catch_up). The log has 4 MiB until it fills up with entries that average at
+//! least 1 KiB. Then it grows to 64 MiB.
+//!
+//! **A start** continues the log where it ends, and adds one short entry to the database. It copies nothing, so it
+//! needs no more space than a save.
 
 mod body;
 mod creation;

@@ -66,11 +66,6 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         }
     }
 
-    /// Returns the number of records that only the log has.
-    pub(super) fn logged(&self) -> usize {
-        self.log.as_ref().map_or(0, |log| log.waiting().len())
-    }
-
     /// Returns the number of the log's records that must be checkpointed when the database gets a later entry.
     fn due_with_commit(&self) -> usize {
         self.log.as_ref().filter(|log| log.is_long()).map_or(0, Log::checkpoint_size)
@@ -138,26 +133,26 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         let incarnation = self.extent.incarnation + 1;
         head::note_beginnings(&*self.medium, &self.history.begin(incarnation))?;
         let converts = self.converts && std::mem::replace(&mut self.encoding, Encoding::Cbor) != Encoding::Cbor;
+        // A long journal waits for the next save, and the log keeps its records: a start must not need their space.
         let entry = match &value {
-            Some(_)
-                if !converts && (self.extent.settled > 0 || self.may_skip_compaction() || !self.extent.is_long()) =>
-            {
-                self.extent.next(Kind::Start, incarnation, ())?
-            }
+            Some(_) if !converts => self.extent.next(Kind::Start, incarnation, ())?,
             _ => self.entry(Kind::Whole, incarnation, &value)?,
         };
-        // The log gets a new key, and so the database must have all that is needed.
-        self.write_through(database, if entry.is_whole() { 0 } else { self.logged() }, &entry)?;
-        self.begin_log(database)?;
+        // The name has no sequence number, so it must not be in the last commit, which redb rolls back if it is
+        // damaged. The log's records would vanish with their key, whereas a missing start leaves a gap before them.
+        self.name_log(database)?;
+        // Not to the log: only a sync of the database's file makes the header's starting positions durable.
+        self.write_through(database, 0, &entry)?;
         self.check_invariants(Event::Start, value.as_ref());
         Ok((incarnation, value))
     }
 
-    /// Starts a log that has no records of the previous incarnation.
-    fn begin_log(&mut self, database: &Database) -> Result<(), Fault> {
-        invariant!(self.logged() == 0, "a new log replaces records that the journal lacks");
-        let key = env::random();
-        let log = Log::begin(&self.medium, key, self.log.is_some())?;
+    /// Records the log's key and its present length, after creating it if there is none.
+    fn name_log(&mut self, database: &Database) -> Result<(), Fault> {
+        let log = match self.log.take() {
+            Some(log) => log,
+            None => Log::create(&self.medium, env::random())?,
+        };
         journal::name_log(database, log.name())?;
         self.log = Some(log);
         Ok(())
@@ -175,17 +170,12 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         Ok((!self.must_compact(self.extent.with(&entry), value)).then_some((entry, change)))
     }
 
-    /// If so, a long journal is normal, and a start must not need the space to compact it.
-    fn may_skip_compaction(&self) -> bool {
-        F::SUPPORTS_CBOR && self.extent.settled == 0 && self.extent.weights.0 >= SMALL.get()
-    }
-
     /// Returns whether a journal of this extent must be replaced by its value. If the changes have mostly added to the
     /// value, that would gain little, and their weight counts as the value's from now on.
     fn must_compact(&mut self, extent: Extent, value: &S) -> bool {
         let (whole, changes) = extent.weights;
         // Other forms must not compile the code of CBOR.
-        if !F::SUPPORTS_CBOR || !extent.is_long() || !self.may_skip_compaction() {
+        if !F::SUPPORTS_CBOR || !extent.is_long() || self.extent.settled > 0 || self.extent.weights.0 < SMALL.get() {
             return extent.is_long();
         }
         let length = match self.encoding {

@@ -8,6 +8,7 @@ mod ring;
 mod rot;
 mod sectors;
 pub(super) mod simulated;
+mod start;
 
 use super::medium::{LOG_FILE, PIECES_FILE};
 use super::record::Kind;
@@ -21,6 +22,13 @@ type Map = BTreeMap<u8, Vec<u8>>;
 
 fn owner() -> Owner {
     Owner { cluster: "kitchen".into(), node: Id::from(1), algorithm: "cooking".into() }
+}
+
+impl<S, F> Disk<S, F> {
+    /// Returns the number of records that only the log has.
+    fn logged(&self) -> usize {
+        self.log.as_ref().map_or(0, |log| log.waiting().len())
+    }
 }
 
 /// Creates a store on a medium without faults.

@@ -148,6 +148,26 @@ fn entries_that_a_snapshot_supersedes_are_written_once() {
 }
 
 #[test]
+fn a_ring_is_continued_after_a_start_at_any_step() {
+    for script in [SHORT_LINES, MIXED_LINES] {
+        let mut random = Random::new(2);
+        let mut medium = new_medium();
+        let mut wrapped = 0;
+        for step in 0..60_usize {
+            let mut store = open_ledgers(&medium).expect("it opens");
+            let logged = store.logged();
+            let (_, found) = store.start().expect("nothing fails");
+            assert!(found == step.checked_sub(1).map(|before| script.value(before)), "step {step}");
+            assert_eq!(store.logged(), logged, "step {step}");
+            wrapped += usize::from(is_wrapped(&store));
+            script.run(&mut store, step..step + 1).expect("nothing fails");
+            medium = medium.after_power_loss(&mut random);
+        }
+        assert!(wrapped > 0);
+    }
+}
+
+#[test]
 fn growth_takes_no_sync_of_its_own() {
     let medium = new_medium();
     let mut store = start_ledgers(&medium);

@@ -109,16 +109,36 @@ fn a_truncated_store_is_rejected() {
 
 /// The log belongs to a store as it was at one moment.
 #[test]
-fn a_log_of_another_incarnation_is_rejected() {
+fn a_log_that_lacks_saves_or_follows_an_unknown_start_is_rejected() {
+    let save_in_new_incarnation = |medium: &Simulated, keys: std::ops::Range<u8>| {
+        let mut store = open::<Changes>(medium).expect("it opens");
+        let mut map = store.start().expect("nothing fails").1.unwrap_or_default();
+        for key in keys {
+            map.insert(key, vec![key]);
+            store.save(&map).expect("nothing fails");
+        }
+    };
     let medium = new_medium();
-    let steps = |steps| run::<Changes>(&medium, steps).1.map(drop).expect("nothing fails");
-    steps(0..3);
+    save_in_new_incarnation(&medium, 0..3);
     let early = medium.at_rest();
-    steps(3..6);
-    let of_another = medium.file(LOG_FILE).content();
-    assert_ne!(of_another, early.file(LOG_FILE).content());
-    // The entries of the first incarnation are lost with its log, and the witness knows of them.
-    let fault = open::<Changes>(&early.with(LOG_FILE, of_another)).expect_err("it has forgotten saves");
+    save_in_new_incarnation(&medium, 3..6);
+
+    let with_later_log = early.with(LOG_FILE, medium.file(LOG_FILE).content());
+    let fault = open::<Changes>(&with_later_log).expect_err("the second start is missing");
+    assert!(fault.to_string().contains("record 5 is corrupt or missing"), "{fault}");
+
+    let with_earlier_log = medium.with(LOG_FILE, early.file(LOG_FILE).content());
+    let fault = open::<Changes>(&with_earlier_log).expect_err("it has forgotten saves");
+    assert!(fault.to_string().contains("was durable, but the last intact commit is"), "{fault}");
+}
+
+#[test]
+fn the_log_of_other_storage_is_rejected() {
+    let [own, other] = [new_medium(), new_medium()];
+    for medium in [&own, &other] {
+        run::<Changes>(medium, 0..3).1.expect("nothing fails");
+    }
+    let fault = open::<Changes>(&own.with(LOG_FILE, other.file(LOG_FILE).content())).expect_err("it has another key");
     assert!(fault.to_string().contains("was durable, but the last intact commit is"), "{fault}");
 }
 
@@ -127,13 +147,15 @@ fn an_older_commit_in_place_of_the_last_is_refused() {
     let medium = new_medium();
     run::<Whole>(&medium, 0..3).1.expect("nothing fails");
     let mut older = medium.content();
-    run::<Whole>(&medium, 3..6).1.expect("nothing fails");
+    let mut store = run::<Whole>(&medium, 3..5).1.expect("nothing fails");
+    store.save(&Map::from([(0, vec![0; 300_000])])).expect("it goes to the database, in two records");
+    drop(store);
     // The database is replaced by an older one, and the head is not.
     let (mut image, older) = (medium.content(), older.split_off(head::LENGTH as usize));
     image.truncate(head::LENGTH as usize);
     image.extend(older);
-    let fault = open::<Whole>(&medium.with(FILE, image)).expect_err("it has forgotten three saves");
-    assert!(fault.to_string().contains("commit 8 was durable, but the last intact commit is"), "{fault}");
+    let fault = open::<Whole>(&medium.with(FILE, image)).expect_err("it has forgotten a save");
+    assert!(fault.to_string().contains("commit 9 was durable, but the last intact commit is"), "{fault}");
 }
 
 #[test]
