@@ -37,12 +37,22 @@ fn listed(list: &str, mount: &Path) -> Vec<Group> {
 /// `cache` would include tmpfs and shared memory, which stay.
 const RECLAIMABLE: [&str; 3] = ["active_file", "inactive_file", "slab_reclaimable"];
 
+/// The limits of a group, each as a file and the label of its line.
+const LIMITS: [(&str, &str); 4] = [
+    ("memory.max", ""),
+    // Above it the kernel kills nothing, but throttles the group until it barely runs.
+    ("memory.high", ""),
+    ("memory.limit_in_bytes", ""),
+    // The least limit of all ancestors in version 1, including those that a container cannot see.
+    ("memory.stat", "hierarchical_memory_limit "),
+];
+
 fn read(directory: &Path) -> Option<Group> {
     let number = |file: &str, label: &str| -> Option<u64> {
         let text = fs::read_to_string(directory.join(file)).ok()?;
         text.lines().find_map(|line| line.strip_prefix(label)?.parse().ok())
     };
-    let limit = number("memory.max", "").or_else(|| number("memory.limit_in_bytes", ""))?;
+    let limit = LIMITS.into_iter().filter_map(|(file, label)| number(file, label)).min()?;
     let used = number("memory.current", "").or_else(|| number("memory.usage_in_bytes", "")).unwrap_or(0);
     // In version 1, only the totals include nested groups, as the usage does.
     let stat =
@@ -74,6 +84,24 @@ mod tests {
             fs::create_dir_all(path.parent().unwrap()).and_then(|()| fs::write(&path, text)).unwrap();
             let expected = Vec::from_iter(expected.iter().map(|&(limit, available)| Group { limit, available }));
             assert_eq!(listed(list, mount.path()), expected, "{file}");
+        }
+    }
+
+    #[test]
+    fn the_least_limit_of_a_group_counts() {
+        let inherited = "hierarchical_memory_limit 600\nhierarchical_memsw_limit 5\n";
+        for (files, limit) in [
+            ([("memory.max", "max\n"), ("memory.high", "max\n")], None),
+            ([("memory.max", "max\n"), ("memory.high", "700\n")], Some(700)),
+            ([("memory.max", "900\n"), ("memory.high", "700\n")], Some(700)),
+            ([("memory.max", "500\n"), ("memory.high", "700\n")], Some(500)),
+            ([("memory.limit_in_bytes", "9223372036854771712\n"), ("memory.stat", inherited)], Some(600)),
+        ] {
+            let group = tempfile::tempdir().unwrap();
+            for (file, text) in files {
+                fs::write(group.path().join(file), text).unwrap();
+            }
+            assert_eq!(read(group.path()), limit.map(|limit| Group { limit, available: limit }), "{files:?}");
         }
     }
 
