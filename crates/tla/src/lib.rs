@@ -63,12 +63,25 @@ fn parse_on_this_stack(source: &str) -> Result<Parsed> {
         replacements.extend(factors.iter().map(|factor| (*factor, symbol.to_string())));
         wide_product = Some(Token { tok: Tok::Op(Op::User(symbol)), ..tokens[*first] });
     }
-    let module = layout::parse(&tokens, replacements)?;
+    let module = layout::parse(&tokens, replacements).map_err(|error| with_advice(error, &tokens))?;
     // A syntax error is reported first, because it can look like an ambiguity.
     if let Some(ambiguity) = ambiguity {
         return Err(ambiguity);
     }
     Ok(Parsed { text: text.into_string(), tokens, module, wide_product })
+}
+
+/// Explains a syntax error at an infix operator that is applied like a named one, as in `<(1, 2)`.
+fn with_advice(mut error: tla_syntax::Error, tokens: &[Token]) -> tla_syntax::Error {
+    let mut rest = tokens.iter().skip_while(|token| (token.line, token.col) != (error.line, error.col));
+    if let (Some(Token { tok: Tok::Op(operator), .. }), Some(Token { tok: Tok::LParen, .. })) =
+        (rest.next(), rest.next())
+        && operator.infix_prec().is_some()
+    {
+        let symbol = operator.symbol();
+        error.message += &format!("; the prefix form `{symbol}(a, b)` is not supported, so write `a {symbol} b`");
+    }
+    error
 }
 
 impl Parsed {

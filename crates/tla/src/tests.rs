@@ -23,6 +23,21 @@ fn a_tab_advances_to_the_next_multiple_of_eight_columns() {
 }
 
 #[test]
+fn the_prefix_form_of_an_infix_operator_is_refused_with_advice() {
+    for (text, advice) in [
+        ("<(1, 2)", "write `a < b`"),
+        (r"x /\ \cup({1}, {2}) = {}", r"write `a \cup b`"),
+        ("F(1, +(1, 2))", "write `a + b`"),
+    ] {
+        assert_refused(&format!("A == {text}"), advice);
+    }
+    // A minus, and a bullet, before parentheses.
+    for text in ["-(1, 2)", r"/\(a, b)"] {
+        assert_refused(&format!("A == {text}"), "expected");
+    }
+}
+
+#[test]
 fn a_comment_ends_at_any_line_end() {
     let text = module("A == /\\ a \\* first\n     /\\ b");
     for end in ["\r\n", "\r"] {
