@@ -185,7 +185,7 @@ fn history(memory: u64) -> u64 {
 
 /// The default retention of idempotency keys on a node with this much memory.
 fn retention(memory: u64) -> Retention {
-    Retention::new(Retention::DEFAULT.time, (memory / 16).min(Retention::DEFAULT.bytes))
+    Retention::new(Retention::DEFAULT_TIME, Retention::default_bytes(memory))
 }
 
 /// The range of `idempotency_retention`, in seconds.

@@ -175,7 +175,7 @@ pub fn describe() {
     describe_gauge!("synod_applied_index", "Highest log index applied to the store");
     describe_gauge!("synod_keys", "Number of keys in the store");
     describe_gauge!("synod_held_bytes", "Size of all keys and values, plus 256 bytes for each key");
-    describe_gauge!("synod_idempotency_bytes", "Size of all idempotency keys, plus 256 bytes for each");
+    describe_gauge!("synod_idempotency_bytes", "Size of all idempotency keys and responses, plus 48 bytes for each");
     describe_gauge!(
         "synod_idempotency_limit_bytes",
         "Limit on synod_idempotency_bytes, at which new keys are rejected"

@@ -27,7 +27,11 @@ pub fn under_ulimits(mebibytes: u64, test: impl FnOnce()) {
     let name = std::thread::current().name().expect("a test's thread has its name").to_string();
     for option in ["data", "addresses"] {
         let mut command = Command::new(std::env::current_exe().expect("the test has a program"));
-        let output = command.args(["--exact", &name, "--nocapture"]).env(MARK, option).output().expect("it starts");
+        let output = command
+            .args(["--exact", &name, "--include-ignored", "--nocapture"])
+            .env(MARK, option)
+            .output()
+            .expect("it starts");
         let text = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
         assert!(output.status.success() && text.contains("1 passed"), "limit on {option}: {}\n{text}", output.status);
     }

@@ -34,9 +34,12 @@ mod identity;
 mod joining;
 #[cfg(target_os = "linux")]
 mod kills;
+mod large_states;
 mod leadership;
 mod lost_disks;
 mod members;
+#[cfg(target_os = "linux")]
+mod memory;
 mod on_disk;
 mod orchestrated;
 mod ordinary;

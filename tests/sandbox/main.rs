@@ -27,3 +27,4 @@ mod reuse;
 mod stale_reads;
 mod text;
 mod unread_values;
+mod unsavable;

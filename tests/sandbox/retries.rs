@@ -291,11 +291,33 @@ async fn at_the_limit_new_keys_are_refused_until_old_ones_expire() {
     let error = replica.propose_with_key("c", "refused".into()).await.unwrap_err();
     assert!(matches!(error, Error::TooManyKeys) && error.outcome() == Outcome::NotApplied, "{error}");
     assert_eq!(replica.propose_with_key("a", "again".into()).await.unwrap(), job);
+    sleep(SECOND).await;
+    let full = replica.status().borrow().clone();
+    assert!((2100..2300).contains(&full.key_bytes) && full.key_limit_bytes == 2000, "{full:?}");
     sleep(63 * SECOND).await;
+    assert_eq!(replica.status().borrow().key_bytes, 0);
     replica.propose_with_key("c", "accepted".into()).await.unwrap();
     assert_eq!(texts(&replica).await, [&large, &large, "accepted"]);
     for key in [String::new(), "k".repeat(1025)] {
         assert!(matches!(replica.propose_with_key(key, "invalid".into()).await, Err(Error::Invalid(_))));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn replicas_with_different_limits_keep_the_same_keys() {
+    let sandbox = Sandbox::new(3);
+    let replicas = three(|id| if id == 0 { sandbox.options(id).key_bytes(1) } else { sandbox.options(id) }).await;
+    replicas[0].propose_with_key("a", "first".into()).await.unwrap();
+    assert!(matches!(replicas[0].propose_with_key("b", "refused".into()).await, Err(Error::TooManyKeys)));
+    let job = replicas[1].propose_with_key("b", "second".into()).await.unwrap();
+    assert_eq!(replicas[0].propose_with_key("b", "again".into()).await.unwrap(), job);
+    sleep(SECOND).await;
+    let bytes = replicas[0].status().borrow().key_bytes;
+    // The default of a simulated machine does not depend on the real one.
+    for (replica, limit) in replicas.iter().zip([1, 1 << 30, 1 << 30]) {
+        assert_eq!(texts(replica).await, ["first", "second"]);
+        let status = replica.status().borrow().clone();
+        assert_eq!((status.key_bytes, status.key_limit_bytes), (bytes, limit));
     }
 }
 

@@ -2,14 +2,17 @@
 
 use crate::members::Members;
 use metrics::{Gauge, gauge};
+use serde_json::{Value, json};
 use std::sync::Once;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use synod::service::idempotency::Retention;
 use synod::service::key_value::keyspace::{ANSWERS, Action};
 
 /// The retention of a node, with its metrics.
 pub struct KeyRetention {
     retention: Retention,
-    used: Gauge,
+    used: AtomicU64,
+    gauge: Gauge,
     warning: Once,
 }
 
@@ -17,12 +20,19 @@ impl KeyRetention {
     pub fn new(cluster: &str, node: usize, retention: Retention) -> Self {
         let labels = [("cluster", cluster.to_string()), ("node", node.to_string())];
         gauge!("synod_idempotency_limit_bytes", &labels).set(retention.bytes as f64);
-        KeyRetention { retention, used: gauge!("synod_idempotency_bytes", &labels), warning: Once::new() }
+        let gauge = gauge!("synod_idempotency_bytes", &labels);
+        KeyRetention { retention, used: AtomicU64::new(0), gauge, warning: Once::new() }
     }
 
     /// Records the size of the table of keys.
     pub fn set_used(&self, bytes: u64) {
-        self.used.set(bytes as f64);
+        self.used.store(bytes, Relaxed);
+        self.gauge.set(bytes as f64);
+    }
+
+    /// Returns the size of the table of keys and its limit, for `/status`.
+    pub fn status(&self) -> Value {
+        json!({ "bytes": self.used.load(Relaxed), "limit_bytes": self.retention.bytes })
     }
 
     /// Adds the retention to an action with an idempotency key, once all members can decode that.

@@ -13,7 +13,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// Returns the node's status. A leaderless engine has no term and no log.
-pub async fn status<K: Backend>(State(Context { backend, integrity, .. }): State<Context<K>>) -> Json<Value> {
+pub async fn status<K: Backend>(
+    State(Context { backend, integrity, retention, .. }): State<Context<K>>,
+) -> Json<Value> {
     let status = backend.node().status();
     let standing = backend.standing();
     let peers: BTreeMap<usize, Value> = status
@@ -33,6 +35,7 @@ pub async fn status<K: Backend>(State(Context { backend, integrity, .. }): State
         "commit": standing.commit,
         "applied": standing.applied,
         "compacted": standing.compacted,
+        "idempotency": retention.status(),
         "origin": integrity.origin,
         "other_origin": foreign(&integrity),
         "comparison": *integrity.comparison(),

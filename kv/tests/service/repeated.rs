@@ -83,7 +83,7 @@ fn a_key_outlasts_ten_thousand_others_and_a_restart() {
 
 #[test]
 fn a_full_table_refuses_new_keys_but_serves_retries_and_other_writes() {
-    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "idempotency_bytes = 500\n".to_string());
+    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "idempotency_bytes = 100\n".to_string());
     let address = nodes.addresses()[0];
     let first = put(address, "/kv/milk", "a");
     assert_eq!(put(address, "/kv/milk", "b").status, 200);
@@ -93,9 +93,11 @@ fn a_full_table_refuses_new_keys_but_serves_retries_and_other_writes() {
     }
     assert_eq!(told(&put(address, "/kv/milk", "a")), told(&first));
     assert_eq!(ask(address, "PUT", "/kv/tea", &[("If-None-Match", "*")], "x").status, 200);
-    // Twice a key of 1 byte, and 256 bytes.
-    assert_eq!(metric(address, "synod_idempotency_bytes"), 514);
-    assert_eq!(metric(address, "synod_idempotency_limit_bytes"), 500);
+    // Twice a key of 1 byte, a response of 9 bytes, and 48 bytes.
+    assert_eq!(metric(address, "synod_idempotency_bytes"), 116);
+    assert_eq!(metric(address, "synod_idempotency_limit_bytes"), 100);
+    let status = ask(address, "GET", "/status", &[], "").json();
+    assert_eq!(status["idempotency"], serde_json::json!({ "bytes": 116, "limit_bytes": 100 }));
 }
 
 /// Only a lower bound on the time is asserted, which no slow machine can violate.

@@ -108,6 +108,11 @@ pub(super) fn boot_id() -> Option<u128> {
     u128::from_str_radix(&name.trim().replace('-', ""), 16).ok()
 }
 
+/// Returns the most memory that the process may use, in bytes. Every simulated machine has 16 GiB.
+pub(super) fn memory_limit() -> u64 {
+    if Process::current().is_some() { 16 << 30 } else { synod_platform::memory::limit() }
+}
+
 /// Returns a checksum of the running executable, or a random number if it cannot be read. The first call blocks.
 pub(super) fn executable() -> u32 {
     fn checksum() -> io::Result<u32> {

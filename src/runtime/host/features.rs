@@ -27,6 +27,9 @@ const KEY_CLOCK: &str = "key clock";
 /// The ID of a client's session names its cluster.
 const NAMED_SESSIONS: &str = "named sessions";
 
+/// A part of a replica's snapshot may have 4 GiB or more.
+const LONG_PARTS: &str = "long parts";
+
 /// What a node says about its release.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(default)]
@@ -46,7 +49,7 @@ impl Announcement {
     pub fn of_this_release() -> Self {
         let started = BTreeSet::from(BASELINE.map(String::from));
         let mut features = started.clone();
-        features.extend([KEY_CLOCK, NAMED_SESSIONS].map(String::from));
+        features.extend([KEY_CLOCK, NAMED_SESSIONS, LONG_PARTS].map(String::from));
         Announcement { version: Some(VERSION.into()), features, started, membership: 0 }
     }
 
@@ -107,6 +110,11 @@ impl Members {
     /// Returns whether all members accept a session whose ID names the cluster.
     pub(in crate::runtime) fn has_named_sessions(&self) -> bool {
         self.live().started.contains(NAMED_SESSIONS)
+    }
+
+    /// Returns whether all members can read a snapshot with a part of 4 GiB or more.
+    pub(in crate::runtime) fn has_long_parts(&self) -> bool {
+        self.live().started.contains(LONG_PARTS)
     }
 
     /// Returns the version of Synod that each member has announced last, including this node. It is `None` for a member

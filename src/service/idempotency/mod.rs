@@ -8,12 +8,13 @@
 //! loses the time since the last tick, which only makes keys last longer.
 
 mod clock;
+mod records;
 mod table;
 #[cfg(test)]
 mod tests;
 
 pub use clock::{Clock, Schedule, Tick, Timer};
-pub use table::{Record, Table, Weight};
+pub use table::{Packed, Record, Table};
 
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -29,8 +30,14 @@ pub struct Retention {
 }
 
 impl Retention {
-    /// A day, and 1 GiB.
-    pub const DEFAULT: Retention = Retention::new(Duration::from_secs(24 * 3600), 1 << 30);
+    /// The default time: a day.
+    pub const DEFAULT_TIME: Duration = Duration::from_secs(24 * 3600);
+
+    /// Returns the default limit for a process with this much memory: a sixteenth of it, up to 1 GiB. The rest is for
+    /// the state, the log, and a second copy of the table and the state while a replica receives a snapshot.
+    pub fn default_bytes(memory: u64) -> u64 {
+        (memory / 16).min(1 << 30)
+    }
 
     /// Keeps each key for `time`, and refuses new keys once the table has `bytes`.
     pub const fn new(time: Duration, bytes: u64) -> Self {

@@ -1,23 +1,27 @@
 //! The keys with their outputs, in the order in which they expire.
 
 use super::clock::{Clock, Schedule, Tick};
+use super::records::{Entry, Records};
 use crate::random::Random;
-use imbl::{OrdMap, OrdSet};
 use serde::{Deserialize, Serialize};
+use std::fmt::{self, Debug, Formatter};
 use std::iter;
-use std::ops::Bound;
+use std::marker::PhantomData;
 use std::time::Duration;
 
 /// The bytes of memory that a record is assumed to take besides its key and its output.
-const OVERHEAD: u64 = 200;
+const OVERHEAD: u64 = 48;
 
 /// The most records that one entry of the log removes, which bounds its work. All replicas must use the same number.
 pub(super) const REMOVALS: usize = 1024;
 
 /// A key or an output.
-pub trait Weight {
-    /// Returns the bytes that it counts for in the [size](Table::bytes) of a table.
-    fn weight(&self) -> u64;
+pub trait Packed {
+    /// Returns the bytes that the table keeps, and counts in its [size](Table::bytes). The table orders keys by them.
+    fn pack(&self) -> Vec<u8>;
+
+    /// The inverse of [`pack`](Self::pack). It may panic on any other bytes.
+    fn unpack(bytes: &[u8]) -> Self;
 }
 
 /// What a [`Table`] keeps for a key.
@@ -34,30 +38,55 @@ pub struct Record<O> {
 ///
 /// A table has no clock until it is [started](Self::start). Until then it serves the log entries of Synod 0.1.1, and
 /// its owner supplies the readings by which that release has removed keys.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Table<K: Ord, O> {
-    records: OrdMap<K, Record<O>>,
-    by_expiry: OrdSet<(u64, K)>,
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Table<K, O> {
+    records: Records,
     clock: Option<Clock>,
+    totals: Totals,
+    types: PhantomData<fn() -> (K, O)>,
+}
+
+/// Sums over all records.
+#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Totals {
     bytes: u64,
     checksum: u64,
 }
 
-impl<K: Ord, O> Default for Table<K, O> {
-    fn default() -> Self {
-        Table { records: OrdMap::new(), by_expiry: OrdSet::new(), clock: None, bytes: 0, checksum: 0 }
+impl Totals {
+    fn add(&mut self, entry: Entry<'_>) {
+        self.bytes += weight(entry);
+        self.checksum = self.checksum.wrapping_add(mix(entry.index, entry.expires));
+    }
+
+    fn subtract(&mut self, entry: Entry<'_>) {
+        self.bytes -= weight(entry);
+        self.checksum = self.checksum.wrapping_sub(mix(entry.index, entry.expires));
     }
 }
 
-impl<K: Clone + Ord + Weight, O: Clone + Weight> Table<K, O> {
+impl<K, O> Default for Table<K, O> {
+    fn default() -> Self {
+        Table { records: Records::default(), clock: None, totals: Totals::default(), types: PhantomData }
+    }
+}
+
+impl<K: Packed + Debug, O: Packed + Debug> Debug for Table<K, O> {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let records = fmt::from_fn(|f| f.debug_map().entries(self.iter()).finish());
+        f.debug_struct("Table").field("records", &records).field("clock", &self.clock).finish()
+    }
+}
+
+impl<K: Packed, O: Packed> Table<K, O> {
     /// Starts the clock at the reading `now`, unless it runs already. `retention_millis` sets the pace of the ticks.
     pub fn start(&mut self, now: u64, retention_millis: u64) {
         self.clock.get_or_insert(Clock::new(now, retention_millis));
     }
 
     /// Returns the record of a key, until it is removed.
-    pub fn get(&self, key: &K) -> Option<&Record<O>> {
-        self.records.get(key)
+    pub fn get(&self, key: &K) -> Option<Record<O>> {
+        self.records.get(&key.pack()).map(record)
     }
 
     /// Keeps an output for at least `retention_millis`, in place of any other with its key.
@@ -67,7 +96,7 @@ impl<K: Clone + Ord + Weight, O: Clone + Weight> Table<K, O> {
     /// Panics if the clock was not [started](Self::start).
     pub fn keep(&mut self, key: K, index: u64, output: O, retention_millis: u64) {
         let clock = self.clock.as_mut().expect("the clock must be started");
-        if self.records.is_empty() {
+        if self.records.first_expiry().is_none() {
             // The margins of former keys no longer limit the ticks.
             *clock = Clock::new(clock.now, retention_millis);
         }
@@ -90,20 +119,20 @@ impl<K: Clone + Ord + Weight, O: Clone + Weight> Table<K, O> {
     /// Returns when the table needs its next tick, or `None` while it needs none.
     pub fn schedule(&self) -> Option<Schedule> {
         let Clock { now, max_step } = self.clock?;
-        let (first_expiry, _) = self.by_expiry.get_min()?;
+        let first_expiry = self.records.first_expiry()?;
         // Half a step leaves room for a tick that is late. Expired records need further entries to remove them.
         let interval = (max_step / 2).min(first_expiry.saturating_sub(now));
         Some(Schedule { now, interval: Duration::from_millis(interval) })
     }
 
-    /// Returns the size of the table. Each key counts with its weight, that of its output, and 200 bytes.
+    /// Returns the size of the table. Each record counts as its [packed](Packed) key and output, and 48 bytes.
     pub fn bytes(&self) -> u64 {
-        self.bytes
+        self.totals.bytes
     }
 
     /// Returns a number that depends on the clock, and on the index and the expiry of each record, but on no output.
     pub fn checksum(&self) -> u64 {
-        self.checksum.wrapping_add(self.clock.map_or(0, |clock| mix(clock.now, clock.max_step)))
+        self.totals.checksum.wrapping_add(self.clock.map_or(0, |clock| mix(clock.now, clock.max_step)))
     }
 
     /// Returns the clock, once it was started.
@@ -114,18 +143,20 @@ impl<K: Clone + Ord + Weight, O: Clone + Weight> Table<K, O> {
     /// Returns the current records for a snapshot, in chunks of about `bytes`. It copies one chunk at a time.
     pub fn chunks(&self, bytes: u64) -> impl Iterator<Item = Vec<(K, Record<O>)>> + use<K, O> {
         let records = self.records.clone();
-        let mut start = Bound::Unbounded;
+        let mut last_key: Option<Vec<u8>> = None;
         iter::from_fn(move || {
-            let mut chunk = Vec::new();
             let mut size = 0;
-            for (key, record) in records.range::<_, K>((start.clone(), Bound::Unbounded)) {
-                chunk.push((key.clone(), record.clone()));
-                size += weight(key, record);
-                if size >= bytes {
-                    break;
-                }
-            }
-            start = Bound::Excluded(chunk.last()?.0.clone());
+            let has_room = |entry: &Entry<'_>| {
+                let has_room = size == 0 || size < bytes;
+                size += weight(*entry);
+                has_room
+            };
+            let entries = match &last_key {
+                Some(key) => Vec::from_iter(records.after(key).take_while(has_room)),
+                None => Vec::from_iter(records.iter().take_while(has_room)),
+            };
+            let chunk = Vec::from_iter(entries.iter().map(|entry| (K::unpack(entry.key), record(*entry))));
+            last_key = Some(entries.last()?.key.into());
             Some(chunk)
         })
     }
@@ -137,43 +168,38 @@ impl<K: Clone + Ord + Weight, O: Clone + Weight> Table<K, O> {
 
     /// Adds a record whose expiry is given, such as one from a snapshot, in place of any other with its key.
     pub fn insert(&mut self, key: K, record: Record<O>) {
-        self.remove(&key);
-        self.bytes += weight(&key, &record);
-        self.checksum = self.checksum.wrapping_add(mix(record.index, record.expires));
-        self.by_expiry.insert((record.expires, key.clone()));
-        self.records.insert(key, record);
+        let Record { index, expires, output } = record;
+        let entry = Entry { key: &key.pack(), index, expires, output: &output.pack() };
+        self.totals.add(entry);
+        self.records.insert(entry, |replaced| self.totals.subtract(replaced));
     }
 
     /// Like [`remove_expired`](Self::remove_expired), at the reading `now`.
     pub(crate) fn remove_until(&mut self, now: u64) -> Option<u64> {
         let mut highest = None;
         for _ in 0..REMOVALS {
-            let Some((_, key)) = self.by_expiry.get_min().filter(|(expires, _)| *expires <= now) else { break };
-            highest = highest.max(self.remove(&key.clone()));
+            if self.records.first_expiry().is_none_or(|expires| expires > now) {
+                break;
+            }
+            self.records.remove_first(|entry| {
+                self.totals.subtract(entry);
+                highest = highest.max(Some(entry.index));
+            });
         }
         highest
     }
 
-    pub(crate) fn last_expiry(&self) -> Option<u64> {
-        self.by_expiry.get_max().map(|(expires, _)| *expires)
-    }
-
-    pub(crate) fn iter(&self) -> impl Iterator<Item = (&K, &Record<O>)> {
-        self.records.iter()
-    }
-
-    /// Returns the index of the record, if there was one.
-    fn remove(&mut self, key: &K) -> Option<u64> {
-        let (key, record) = self.records.remove_with_key(key)?;
-        self.bytes -= weight(&key, &record);
-        self.checksum = self.checksum.wrapping_sub(mix(record.index, record.expires));
-        self.by_expiry.remove(&(record.expires, key));
-        Some(record.index)
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (K, Record<O>)> {
+        self.records.iter().map(|entry| (K::unpack(entry.key), record(entry)))
     }
 }
 
-fn weight(key: &impl Weight, record: &Record<impl Weight>) -> u64 {
-    OVERHEAD + key.weight() + record.output.weight()
+fn record<O: Packed>(entry: Entry<'_>) -> Record<O> {
+    Record { index: entry.index, expires: entry.expires, output: O::unpack(entry.output) }
+}
+
+fn weight(entry: Entry<'_>) -> u64 {
+    OVERHEAD + (entry.key.len() + entry.output.len()) as u64
 }
 
 /// Replicas of Synod 0.1.1 compare the sum of these numbers with ours, so the function must not change.

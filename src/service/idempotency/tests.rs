@@ -7,9 +7,13 @@ use crate::random::Random;
 const MINUTE: u64 = 60_000;
 const DAY: u64 = 24 * 60 * MINUTE;
 
-impl Weight for u64 {
-    fn weight(&self) -> u64 {
-        0
+impl Packed for u64 {
+    fn pack(&self) -> Vec<u8> {
+        self.to_be_bytes().into()
+    }
+
+    fn unpack(bytes: &[u8]) -> Self {
+        u64::from_be_bytes(bytes.try_into().unwrap())
     }
 }
 
@@ -103,7 +107,7 @@ fn expired_records_are_removed_in_bounded_steps_and_an_empty_table_needs_no_tick
     apply(&mut table, Tick { from: 0, millis: 1000 });
     assert_eq!(table.iter().count(), REMOVALS + 1);
     apply(&mut table, Tick { from: 1000, millis: 1000 });
-    assert_eq!(table.bytes(), 200);
+    assert_eq!(table.bytes(), 64);
     assert_eq!(table.remove_expired(), Some(REMOVALS as u64));
     assert_eq!((table.bytes(), table.schedule()), (0, None));
 }
@@ -121,9 +125,9 @@ fn a_record_that_replaces_another_has_its_own_expiry() {
 fn the_chunks_and_the_clock_restore_the_table() {
     let mut table = table(5, MINUTE);
     apply(&mut table, Tick { from: 0, millis: 700 });
-    assert_eq!(Vec::from_iter(table.chunks(400).map(|chunk| chunk.len())), [2, 2, 1]);
+    assert_eq!(Vec::from_iter(table.chunks(128).map(|chunk| chunk.len())), [2, 2, 1]);
     let mut restored = Numbers::default();
     restored.restore_clock(table.clock().expect("it was started"));
-    table.chunks(400).flatten().for_each(|(key, record)| restored.insert(key, record));
+    table.chunks(128).flatten().for_each(|(key, record)| restored.insert(key, record));
     assert_eq!(restored, table);
 }

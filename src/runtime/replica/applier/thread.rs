@@ -6,6 +6,7 @@ mod first_state;
 mod invariants;
 mod numbering;
 mod transfers;
+mod unsavable;
 mod upgrade;
 
 use super::answers::Answers;
@@ -60,6 +61,8 @@ pub(super) struct Thread<A: Application> {
     progress: (u64, Instant),
     /// The time of the last flush, if it has found the disk full.
     full_since: Option<Instant>,
+    /// The time at which a state that could not be encoded is tried again.
+    next_attempt: Option<Instant>,
     upgrade: upgrade::Progress,
     auditor: Auditor,
     recorder: digests::Recorder,
@@ -71,9 +74,12 @@ pub(super) struct Thread<A: Application> {
 }
 
 impl<A: Application> Thread<A> {
-    pub fn new(machine: A, mailbox: Mailbox<A::Output>, answers: Answers<A::Output>) -> Self {
+    pub fn new(mut machine: A, mailbox: Mailbox<A::Output>, answers: Answers<A::Output>) -> Self {
         let shared = mailbox.shared.clone();
         let applied = shared.applied.load(Relaxed);
+        if let Some(journal) = machine.journal_mut() {
+            journal.last_snapshot = shared.last_snapshot.clone();
+        }
         Thread {
             senders: BTreeMap::new(),
             exports: Vec::new(),
@@ -84,6 +90,7 @@ impl<A: Application> Thread<A> {
             unflushed: 0,
             progress: (applied, Instant::now()),
             full_since: None,
+            next_attempt: None,
             upgrade: upgrade::Progress::new(shared.participant),
             auditor: Auditor::new(shared.clone()),
             recorder: digests::Recorder::new(),
@@ -101,6 +108,7 @@ impl<A: Application> Thread<A> {
         self.follow_runtime();
         self.publish_locks();
         self.repair()?;
+        self.recall_unsavable();
         loop {
             let version = self.machine.journal().map_or(self.shared.upgrades.version(), |journal| journal.version);
             self.shared.journal_version.store(version, Relaxed);
@@ -138,6 +146,7 @@ impl<A: Application> Thread<A> {
             let takes_snapshot = self.machine.journal().is_some_and(Journal::is_small);
             if takes_snapshot { self.checkpoint() } else { self.flush() }.map_err(Error::machine)?;
         }
+        self.poll_unsavable();
         self.obtain_first_state(false)?;
         self.record_first_state();
         self.senders.retain(|peer, sender| !sender.is_idle() || self.shared.reachable().contains(*peer));
@@ -296,6 +305,9 @@ impl<A: Application> Thread<A> {
     /// Calls a method in which a machine in memory may take a snapshot.
     fn saving<T>(&mut self, method: impl FnOnce(&mut A) -> T) -> T {
         self.answers.send();
+        if let Some(journal) = self.machine.journal_mut() {
+            journal.refuses_long_parts = !self.shared.members.has_long_parts();
+        }
         self.shared.is_saving.store(!A::IS_ON_DISK, Relaxed);
         let result = method(&mut self.machine);
         self.shared.is_saving.store(false, Relaxed);

@@ -19,8 +19,11 @@ impl<C, O> Replica<C, O> {
     ///
     /// # Errors
     ///
-    /// [`Error::Unavailable`] with the obstacle, after the [timeout](super::Options::timeout), or the reason why the
-    /// replica has stopped or cannot store commands.
+    /// - [`Error::Unavailable`] with the obstacle, after the [timeout](super::Options::timeout).
+    /// - The reason why the replica has stopped or cannot store commands.
+    /// - [`Error::Node`] if the last snapshot of a machine in memory could not be encoded, whether it was for the
+    ///   journal, a backup or a peer. The replica still applies commands, and one of them may repair the state. It
+    ///   tries again by itself, after ten times the duration of an attempt and at least a second.
     ///
     /// # Cancel safety
     ///
@@ -31,6 +34,9 @@ impl<C, O> Replica<C, O> {
         self.check_files()?;
         if shared.is_out_of_space.load(Relaxed) {
             return Err(Error::Unavailable("the state machine has no room on the disk".into()));
+        }
+        if let Some(failure) = shared.last_snapshot.failure() {
+            return Err(Error::store(failure));
         }
         // The read has brought the roster up to date, but the leader may still be promoting this replica.
         let own = Id::from(shared.id);

@@ -61,9 +61,19 @@ impl<S: State> Whole<S> {
     }
 
     /// Takes a snapshot for a program of this version.
-    fn snapshot(&self, size: usize, encoding: Encoding, version: u32) -> Result<OwnedChunks, MachineError> {
-        let own = self.runtime.parts(version).into_iter().map(Ok);
-        Ok(Box::new(encoding::rechunk(own, size).chain(self.state.snapshot(size, encoding)?)))
+    fn snapshot(
+        &self,
+        size: usize,
+        encoding: Encoding,
+        version: u32,
+        refuses_long_parts: bool,
+    ) -> Result<OwnedChunks, MachineError> {
+        let own = self.runtime.parts(version).map(Ok);
+        let mut state = self.state.snapshot(size, encoding)?;
+        if refuses_long_parts {
+            state = encoding::refuse_long::<S>(state)?;
+        }
+        Ok(Box::new(encoding::rechunk(own, size).chain(state)))
     }
 
     fn digest(&self) -> Result<Digest, MachineError> {
@@ -119,7 +129,10 @@ impl<S: State> Journaled<S> {
     /// Calls a method of the journal that may take a snapshot.
     fn with_journal<T>(&mut self, method: impl FnOnce(&mut Journal, Snapshot<'_>) -> T) -> T {
         let version = self.journal.upgrades.version();
-        method(&mut self.journal, &|encoding| self.whole.snapshot(CHUNK.get(), encoding, version))
+        let refuses_long_parts = self.journal.refuses_long_parts;
+        let snapshot = |encoding| self.whole.snapshot(CHUNK.get(), encoding, version, refuses_long_parts);
+        let last = self.journal.last_snapshot.clone();
+        method(&mut self.journal, &|encoding| last.observe(snapshot(encoding)))
     }
 
     /// The origin of a cluster must not depend on its encoding, which a joining replica does not know yet.
@@ -212,7 +225,7 @@ impl<S: State> Application for Journaled<S> {
     }
 
     fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<S::Output>, MachineError> {
-        self.with_journal(|journal, snapshot| journal.push(invocation.envelope, invocation.stored, snapshot))?;
+        self.with_journal(|journal, snapshot| journal.push(invocation.envelope, invocation.stored, snapshot));
         self.whole.runtime.apply(&mut self.whole.state, invocation)
     }
 
@@ -241,7 +254,9 @@ impl<S: State> Application for Journaled<S> {
     }
 
     fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
-        Ok(self.whole.snapshot(size, encoding, self.journal.upgrades.version())?)
+        let journal = &self.journal;
+        let snapshot = self.whole.snapshot(size, encoding, journal.upgrades.version(), journal.refuses_long_parts);
+        Ok(journal.last_snapshot.observe(snapshot)?)
     }
 
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {

@@ -14,7 +14,7 @@ use std::any::Any;
 /// A deterministic state machine in memory, for [`Replicated::open`](super::Replicated::open).
 ///
 /// It runs on a dedicated thread, so a slow command, query or snapshot does not stall consensus. A snapshot is the
-/// serialized machine, which must be smaller than 4 GiB. Commands and queries wait while it is encoded.
+/// serialized machine. Commands and queries wait while it is encoded.
 ///
 /// Implement [`apply_with`](Self::apply_with), which gets the time and the version, or else [`apply`](Self::apply).
 /// It must have the same effect on every replica. It must not depend on a clock, on randomness, or on the order in
@@ -201,7 +201,7 @@ where
         let mut stream = Vec::new();
         for part in self.current.parts() {
             stream.clear();
-            encoding::append(&mut stream, &encoding.encode(&part)?)?;
+            encoding::append(&mut stream, &encoding.encode(&part)?);
             checksum.update(&stream);
         }
         Ok(())

@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use std::iter::Peekable;
 
 /// The bytes of a part with keys.
-const KEYS_PART: Tunable<u64> = Tunable::new("keys part", 1 << 20, 200..=4 << 10);
+const KEYS_PART: Tunable<u64> = Tunable::new("keys part", 1 << 20, 50..=1 << 10);
 
 #[derive(Default)]
 pub(crate) struct RuntimeState {
@@ -80,7 +80,7 @@ impl RuntimeState {
     }
 
     /// Returns the record with this name, unless it has expired.
-    pub fn record(&self, name: &Name) -> Option<&Record> {
+    pub fn record(&self, name: &Name) -> Option<Record> {
         self.keys.get(name).filter(|record| self.keys.clock().is_some() || self.time < record.expires)
     }
 
@@ -144,18 +144,14 @@ impl RuntimeState {
         }
     }
 
-    /// Returns the parts of a snapshot that a program of this version takes.
-    pub fn parts(&self, version: u32) -> Vec<Vec<u8>> {
-        if self.time == 0 {
-            return Vec::new();
-        }
-        let mut parts = vec![Part::Time(self.time).encode()];
-        if self.locks.is_used() {
-            parts.push(Part::Locks(self.locks.clone()).encode());
-        }
-        parts.extend(self.keys.clock().map(|clock| Part::KeyClock(clock).encode()));
-        parts.extend(self.keys.chunks(KEYS_PART.get()).map(|records| Part::Keys(version, records).encode()));
-        parts
+    /// Returns the parts of a snapshot that a program of this version takes. They are encoded lazily, so that a
+    /// snapshot needs no memory for a second copy of the keys.
+    pub fn parts(&self, version: u32) -> impl Iterator<Item = Vec<u8>> + Send + use<> {
+        let locks = self.locks.is_used().then(|| Part::Locks(self.locks.clone()));
+        let head = [Some(Part::Time(self.time)), locks, self.keys.clock().map(Part::KeyClock)];
+        let keys = self.keys.chunks(KEYS_PART.get()).map(move |records| Part::Keys(version, records));
+        let parts = head.into_iter().flatten().chain(keys).map(|part| part.encode());
+        (self.time > 0).then_some(parts).into_iter().flatten()
     }
 
     /// Reads the runtime's parts of a snapshot, and leaves the machine's.

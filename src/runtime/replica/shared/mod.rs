@@ -29,6 +29,7 @@ use crate::runtime::replica::limits::Limits;
 use crate::runtime::replica::log::engine::{Engine, View};
 use crate::runtime::replica::log::figures::Figures;
 use crate::runtime::replica::machine::application::Declared;
+use crate::runtime::replica::storage::last_snapshot::LastSnapshot;
 use crate::runtime::replica::values::numbering::{NUMBERING, Numbering};
 use crate::runtime::replica::values::upgrade::Upgrades;
 use crate::runtime::replica::versions::activation::Participant;
@@ -122,6 +123,7 @@ pub(crate) struct Shared {
     pub is_out_of_space: AtomicBool,
     /// Whether a machine in memory may be taking a snapshot.
     pub is_saving: AtomicBool,
+    pub last_snapshot: LastSnapshot,
     /// The reason why the replica has stopped, once it has.
     pub end: watch::Receiver<Option<Error>>,
     pub progress: Progress,
@@ -212,6 +214,7 @@ impl Shared {
             stored: AtomicU64::new(0),
             is_out_of_space: AtomicBool::new(false),
             is_saving: AtomicBool::new(false),
+            last_snapshot: LastSnapshot::default(),
             end: end.subscribe(),
             progress: Progress::new(),
             locks: LockView::new(),

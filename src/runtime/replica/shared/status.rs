@@ -42,6 +42,10 @@ pub struct Status {
     /// The oldest version whose types this replica still needs. Once that is `n` on all members, a release may drop the
     /// upgrades to the versions up to `n`, except the one that declares its own. A backup needs those of its version.
     pub oldest_needed_version: u32,
+    /// The size of the [idempotency keys](super::Replica::propose_with_key) and their outputs, in bytes.
+    pub key_bytes: u64,
+    /// The [limit](super::Options::key_bytes) on that size, from which this replica refuses new keys.
+    pub key_limit_bytes: u64,
     /// The encoding in which this replica writes commands, once it has been admitted to its cluster.
     pub encoding: Option<Encoding>,
     /// On the leader, the number of log entries that each other member has not acknowledged.
@@ -89,6 +93,8 @@ impl Reporter {
             applied_index,
             version,
             oldest_needed_version: version.min(shared.journal_version.load(Relaxed)),
+            key_bytes: shared.key_bytes.load(Relaxed),
+            key_limit_bytes: shared.retention.bytes,
             encoding: shared.members.is_admitted().then(|| shared.members.encoding()),
             follower_lag: others.map(|(id, matched)| (usize::from(*id), last.saturating_sub(*matched))).collect(),
             last_contact: self.last_contact(shared, &view),
@@ -133,6 +139,8 @@ impl Reporter {
             ("synod_replica_applied_index", status.applied_index),
             ("synod_replica_version", status.version.into()),
             ("synod_replica_oldest_needed_version", status.oldest_needed_version.into()),
+            ("synod_replica_key_bytes", status.key_bytes),
+            ("synod_replica_key_limit_bytes", status.key_limit_bytes),
             ("synod_replica_state_differs", status.state_differs.len() as u64),
         ] {
             gauge!(name, self.labels.clone()).set(value as f64);

@@ -4,6 +4,7 @@ use super::sandbox::Sandbox;
 use super::seed::Seed;
 use crate::quorum::ProcessSet;
 use crate::runtime::codec::Encoding;
+use crate::runtime::env;
 use crate::runtime::host::Succession;
 use crate::runtime::node::Config;
 use crate::runtime::node::config::no_address;
@@ -31,7 +32,9 @@ pub struct Options {
     pub(crate) limits: Limits,
     pub(crate) upgrades: Upgrades,
     pub(crate) compares_states: bool,
-    pub(crate) retention: Retention,
+    pub(super) key_retention: Duration,
+    /// The default depends on the machine, which is known only once the replica runs on it.
+    pub(super) key_bytes: Option<u64>,
     pub(crate) seed: Option<Seed>,
     /// The members through which the replica joins, if the cluster assigns its ID.
     pub(crate) contacts: Option<Vec<String>>,
@@ -67,7 +70,8 @@ impl Options {
             limits: Limits::new(16 << 20),
             upgrades: Upgrades::default(),
             compares_states: true,
-            retention: Retention::DEFAULT,
+            key_retention: Retention::DEFAULT_TIME,
+            key_bytes: None,
             seed: None,
             contacts: None,
             replaces_lost: false,
@@ -211,19 +215,21 @@ impl Options {
     ///
     /// The options of the replica that proposes a command count, so all replicas keep the same keys even if their
     /// options differ.
-    pub fn key_retention(mut self, time: Duration) -> Self {
-        self.retention.time = time;
-        self
+    pub fn key_retention(self, time: Duration) -> Self {
+        Options { key_retention: time, ..self }
     }
 
     /// Sets the bytes of keys and outputs from which this replica refuses new keys, with [`Error::TooManyKeys`]. No key
-    /// is forgotten early. The default is 1 GiB.
+    /// is forgotten early. The default is a sixteenth of the memory, up to 1 GiB. The memory is the least of the
+    /// machine's and, on Linux, the limits of the process's cgroups, `ulimit -d` and `ulimit -v`.
     ///
-    /// A key counts with its length, that of its output in CBOR, and 200 bytes. Calls that are already in flight may
-    /// exceed the limit.
-    pub fn key_bytes(mut self, bytes: u64) -> Self {
-        self.retention.bytes = bytes;
-        self
+    /// A key counts with its length, that of its output in CBOR, and 50 bytes. Calls that are already in flight may
+    /// exceed the limit. [`Status::key_bytes`](super::Status::key_bytes) shows the usage.
+    ///
+    /// The limit of the replica that proposes a command counts, and every replica keeps the key. If the replicas differ
+    /// in memory, set a limit on all of them that fits the smallest.
+    pub fn key_bytes(self, bytes: u64) -> Self {
+        Options { key_bytes: Some(bytes), ..self }
     }
 
     /// Founds a new cluster with the state in a [backup](super::Replica::backup). Every founder must restore the same
@@ -249,6 +255,7 @@ impl Options {
     }
 
     pub(crate) fn settings(&self, declared: Declared) -> Settings {
+        let key_bytes = self.key_bytes.unwrap_or_else(|| Retention::default_bytes(env::memory_limit()));
         Settings {
             cluster: self.config.cluster.clone(),
             transport: self.config.transport.clone(),
@@ -257,7 +264,7 @@ impl Options {
             limits: self.limits,
             upgrades: self.upgrades.clone(),
             compares_states: self.compares_states,
-            retention: self.retention,
+            retention: Retention::new(self.key_retention, key_bytes),
             declared,
         }
     }
@@ -313,9 +320,9 @@ impl Options {
             format!("a recovered cluster begins with one replica, but there are {count} addresses")
         } else if self.limits.log < 4096 {
             format!("log_bytes ({}) must be at least 4096", self.limits.log)
-        } else if self.retention.time < Duration::from_secs(1) {
-            format!("key_retention ({:?}) must be at least a second", self.retention.time)
-        } else if self.retention.bytes == 0 {
+        } else if self.key_retention < Duration::from_secs(1) {
+            format!("key_retention ({:?}) must be at least a second", self.key_retention)
+        } else if self.key_bytes == Some(0) {
             "key_bytes must be at least 1".to_string()
         } else if transport.message_limit() < message {
             format!("transport.frame_limit ({}) must allow messages of {message} bytes", transport.frame_limit)

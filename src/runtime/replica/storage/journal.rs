@@ -13,6 +13,7 @@
 mod invariants;
 
 use super::NoSpace;
+use super::last_snapshot::LastSnapshot;
 use super::recorded_digest::RecordedDigest;
 use super::state_file::{Header, Medium, Reader, Rewrite};
 use crate::runtime::codec::Encoding;
@@ -61,6 +62,9 @@ pub(crate) struct Journal {
     pub expected: Option<RecordedDigest>,
     /// The encoding of the next snapshot.
     pub encoding: Encoding,
+    /// Whether a member may run Synod 0.1.1, which cannot read a state of 4 GiB.
+    pub refuses_long_parts: bool,
+    pub last_snapshot: LastSnapshot,
     /// Pins a journal that has the program's version.
     pub is_held: bool,
     /// The length of the file, and of the snapshot in it. `None` if the file must be replaced.
@@ -86,6 +90,8 @@ impl Journal {
             lineage: env::random(),
             expected: None,
             encoding: Encoding::Cbor,
+            refuses_long_parts: false,
+            last_snapshot: LastSnapshot::default(),
             is_held: false,
             lengths: None,
             min_growth,
@@ -153,12 +159,7 @@ impl Journal {
     }
 
     /// Must be called before the command is applied.
-    pub fn push(
-        &mut self,
-        envelope: Option<&Envelope>,
-        command: &[u8],
-        snapshot: Snapshot<'_>,
-    ) -> Result<(), MachineError> {
+    pub fn push(&mut self, envelope: Option<&Envelope>, command: &[u8], snapshot: Snapshot<'_>) {
         if self.index == 0 && self.lengths.is_none() && !self.is_pinned() {
             // The file can then take commands even if no later state can be encoded. The next flush reports a failure.
             let _ = self.write_snapshot(snapshot);
@@ -348,7 +349,7 @@ mod tests {
         let snapshot_at = |index| {
             move |encoding| Ok(Box::new(encoding::chunks((1..=index).map(Ok::<u64, _>), 8, encoding)) as OwnedChunks)
         };
-        journal.push(None, &encoding::encode(&(journal.index + 1), Encoding::Cbor)?, &snapshot_at(journal.index))?;
+        journal.push(None, &encoding::encode(&(journal.index + 1), Encoding::Cbor)?, &snapshot_at(journal.index));
         journal.flush(&snapshot_at(journal.index))?;
         let (header, mut reader) = journal.file.open()?.expect("it was flushed");
         let mut stored = encoding::parts(reader.chunks()).collect::<Result<Vec<_>, _>>()?;
@@ -369,9 +370,9 @@ mod tests {
             let snapshot =
                 |encoding| Ok(Box::new(encoding::chunks(iter::once(Ok::<u64, _>(0)), 8, encoding)) as OwnedChunks);
             let command = encoding::encode(&"x".repeat(1000), Encoding::Cbor).unwrap();
-            journal.push(None, &command, &snapshot).unwrap();
+            journal.push(None, &command, &snapshot);
             prepare(&mut journal);
-            (1..commands).for_each(|_| journal.push(None, &command, &snapshot).unwrap());
+            (1..commands).for_each(|_| journal.push(None, &command, &snapshot));
             journal.flush(&snapshot).unwrap();
             (journal.base, fs::metadata(&journal.file.0).unwrap().len() / SECTOR)
         };

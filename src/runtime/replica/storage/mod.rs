@@ -5,6 +5,7 @@
 //! - **Invariant:** a flushed journal gives the machine's state, with each command once.
 
 pub mod journal;
+pub mod last_snapshot;
 pub mod recorded_digest;
 pub mod state_file;
 

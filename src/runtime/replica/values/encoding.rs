@@ -23,8 +23,10 @@ const OVERHEAD: u64 = 128;
 /// The end of the error for a value that cannot be decoded. A start replaces it with a more exact remedy.
 pub(crate) const UNDECODABLE: &str = "; run a version of the program that knows all replicated data";
 
-/// The bytes in front of each part in a stream, which hold its length.
-const PREFIX: usize = size_of::<u32>();
+/// In a stream, each part follows its length in four bytes. A part that is too long for those follows these bytes, and
+/// its length in eight. No encoded value begins with the fifth, so a part of exactly `u32::MAX` bytes that Synod 0.1.1
+/// has stored is still read, and that release fails to decode a longer one.
+const LONG: [u8; 5] = [0xff, 0xff, 0xff, 0xff, 0xfd];
 
 /// The first byte of the runtime's own data in a stream. Neither CBOR nor embedded postcard begins with it.
 pub(crate) const RUNTIME: u8 = 0xfe;
@@ -144,11 +146,42 @@ impl<'d> Deserialize<'d> for Blob {
 }
 
 /// Appends an encoded part or command to a stream that [`parts`] can split.
-pub(crate) fn append(stream: &mut Vec<u8>, part: &[u8]) -> Result<(), MachineError> {
-    let length = u32::try_from(part.len()).map_err(|_| "a snapshot part must be smaller than 4 GiB")?;
-    stream.extend_from_slice(&length.to_le_bytes());
+pub(crate) fn append(stream: &mut Vec<u8>, part: &[u8]) {
+    append_length(stream, part.len() as u64);
     stream.extend_from_slice(part);
-    Ok(())
+}
+
+fn append_length(stream: &mut Vec<u8>, length: u64) {
+    if let Ok(short) = u32::try_from(length)
+        && short < u32::MAX
+    {
+        stream.extend_from_slice(&short.to_le_bytes());
+    } else {
+        stream.extend_from_slice(&LONG);
+        stream.extend_from_slice(&length.to_le_bytes());
+    }
+}
+
+/// Returns the length of the first part of a stream and the bytes after that length, unless it is incomplete.
+///
+/// The first four bytes of [`LONG`] count as a length until the fifth arrives, since no part is complete by then.
+fn split_length(stream: &[u8]) -> Option<(u64, &[u8])> {
+    match stream.strip_prefix(&LONG) {
+        Some(rest) => rest.split_first_chunk().map(|(length, rest)| (u64::from_le_bytes(*length), rest)),
+        None => stream.split_first_chunk().map(|(length, rest)| (u32::from_le_bytes(*length).into(), rest)),
+    }
+}
+
+/// Fails if the snapshot of a `T` begins with a part that Synod 0.1.1 cannot read, because of its length.
+pub(crate) fn refuse_long<T>(chunks: OwnedChunks) -> Result<OwnedChunks, MachineError> {
+    let mut chunks = chunks.peekable();
+    if let Some(Ok(first)) = chunks.peek()
+        && first.bytes().starts_with(&LONG)
+    {
+        let reason = "it has 4 GiB or more, which needs this release of Synod on every member; upgrade the others";
+        return Err(Unencodable(type_name::<T>(), codec::Error::Other(reason.into())).into());
+    }
+    Ok(Box::new(chunks))
 }
 
 /// Encodes parts lazily, as chunks of at most `size` bytes. Fails at a part that could not be decoded again.
@@ -159,7 +192,8 @@ pub(crate) fn chunks<P: Serialize + DeserializeOwned>(
 ) -> impl Iterator<Item = Result<Blob, MachineError>> {
     let mut encoder = Encoder::new(encoding);
     cut(parts, size, move |stream, part| {
-        append(stream, encoder.embedded(&part).map_err(|error| Unencodable(type_name::<P>(), error))?)
+        append(stream, encoder.embedded(&part).map_err(|error| Unencodable(type_name::<P>(), error))?);
+        Ok(())
     })
 }
 
@@ -168,7 +202,10 @@ pub(crate) fn rechunk(
     parts: impl Iterator<Item = Result<Vec<u8>, MachineError>>,
     size: usize,
 ) -> impl Iterator<Item = Result<Blob, MachineError>> {
-    cut(parts, size, |stream, part| append(stream, &part))
+    cut(parts, size, |stream, part| {
+        append(stream, &part);
+        Ok(())
+    })
 }
 
 /// Returns whether a part or a command with embedded postcard begins with the runtime's own data.
@@ -183,7 +220,7 @@ pub(crate) fn frames(commands: Parts<'_>, size: usize) -> impl Iterator<Item = R
         while frame.len() < size
             && let Some(command) = commands.next()
         {
-            append(&mut frame, &command?)?;
+            append(&mut frame, &command?);
         }
         Ok((!frame.is_empty()).then(|| frame[..].into()))
     };
@@ -223,9 +260,10 @@ pub(crate) fn chunks_of_one<P: Serialize + DeserializeOwned>(
         // The commands of a peer that has been converted may have added values that need CBOR.
         (Encoding::Postcard, Err(_)) => Encoding::Cbor.encode_large(part).map_err(failed)?,
     };
-    let length = u32::try_from(blocks.iter().map(Vec::len).sum::<usize>());
-    let length = length.map_err(|_| failed(codec::Error::Other("it must be smaller than 4 GiB".into())))?;
-    let (mut blocks, mut taken) = (iter::once(length.to_le_bytes().into()).chain(blocks).peekable(), 0);
+    let mut length = Vec::new();
+    append_length(&mut length, blocks.iter().map(|block| block.len() as u64).sum());
+    let mut blocks = iter::once(length).chain(blocks).peekable();
+    let mut taken = 0;
     Ok(Box::new(iter::from_fn(move || {
         let mut chunk = Vec::new();
         while let Some(block) = blocks.peek().filter(|_| chunk.len() < size) {
@@ -244,15 +282,17 @@ pub(crate) fn parts(
     let (mut chunks, mut buffer, mut taken) = (chunks.fuse(), Vec::new(), 0);
     let mut next = move || {
         loop {
-            if let Some((length, rest)) = buffer[taken..].split_first_chunk::<PREFIX>()
-                && let Some(part) = rest.get(..u32::from_le_bytes(*length) as usize)
+            if let Some((length, rest)) = split_length(&buffer[taken..])
+                && let Some(part) = usize::try_from(length).ok().and_then(|length| rest.get(..length))
             {
+                let start = buffer.len() - rest.len();
                 // A whole state is not copied.
                 if part.len() == rest.len() {
-                    buffer.drain(..std::mem::take(&mut taken) + PREFIX);
+                    buffer.drain(..start);
+                    taken = 0;
                     return Ok(Some(std::mem::take(&mut buffer)));
                 }
-                taken += PREFIX + part.len();
+                taken = start + part.len();
                 return Ok(Some(part.to_vec()));
             }
             buffer.drain(..std::mem::take(&mut taken));
@@ -281,6 +321,37 @@ mod tests {
             let received: Result<Vec<String>, _> = parts.map(|part| decode(&part?)).collect();
             prop_assert_eq!(received.unwrap(), sent);
         }
+    }
+
+    #[test]
+    fn a_length_has_the_released_form_unless_it_needs_more_bytes() {
+        let most = u64::from(u32::MAX);
+        for (length, bytes) in [(0, 4), (most - 1, 4), (most, 13), (most + 1, 13), (u64::MAX, 13)] {
+            let mut stream = Vec::new();
+            append_length(&mut stream, length);
+            assert_eq!(stream.len(), bytes);
+            assert_eq!(split_length(&stream), Some((length, &[][..])));
+            let snapshot = refuse_long::<()>(Box::new(iter::once(Ok(stream[..].into()))));
+            assert_eq!(snapshot.is_err_and(|error| error.is::<Unencodable>()), bytes > 4);
+        }
+        for first in [0xa1, EMBEDDED, RUNTIME] {
+            assert_eq!(split_length(&[0xff, 0xff, 0xff, 0xff, first]), Some((most, &[first][..])));
+        }
+    }
+
+    #[test]
+    fn a_long_length_is_read_wherever_chunks_divide_it() {
+        let long = [&LONG[..], &4_u64.to_le_bytes(), b"long"].concat();
+        let mut stream = long.clone();
+        append(&mut stream, b"short");
+        stream.extend(&long);
+        let split = |stream: &[u8], size| {
+            parts(stream.chunks(size).map(|chunk| Ok(chunk.into()))).collect::<Result<Vec<_>, _>>()
+        };
+        for size in 1..=stream.len() {
+            assert_eq!(split(&stream, size).unwrap(), [&b"long"[..], b"short", b"long"]);
+        }
+        assert!((1..long.len()).all(|length| split(&long[..length], 3).is_err()));
     }
 
     #[test]

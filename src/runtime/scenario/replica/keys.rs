@@ -18,7 +18,7 @@ impl Cluster<Replicas> {
     /// The limit differs between replicas and between starts, which must not change the keys that they keep.
     pub(super) fn with_key_options(&self, options: Options) -> Options {
         let options = options.key_retention(RETENTION.get());
-        if self.run.one_in(4) { options.key_bytes(4 << 10) } else { options }
+        if self.run.one_in(4) { options.key_bytes(1 << 10) } else { options }
     }
 
     pub(super) async fn call_with_key(&self, id: usize, replica: &Handle) {

@@ -10,7 +10,7 @@
 
 use super::action::{Identity, Reply};
 use super::{Beside, CHUNK};
-use crate::service::idempotency::{Record, Retention, Table, Tick, Weight};
+use crate::service::idempotency::{Packed, Record, Retention, Table, Tick};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -28,6 +28,8 @@ pub struct Answers {
     retention: Option<Retention>,
     /// The highest store version of any expired reply.
     forgotten: Option<u64>,
+    /// The number of the next reply, or 0 once there is a retention.
+    next_number: u64,
 }
 
 /// The reply to a request with an idempotency key.
@@ -49,16 +51,24 @@ pub struct NumberedAnswer {
     reply: Reply,
 }
 
-impl Weight for Arc<str> {
-    fn weight(&self) -> u64 {
-        self.len() as u64
+impl Packed for Arc<str> {
+    fn pack(&self) -> Vec<u8> {
+        self.as_bytes().into()
+    }
+
+    fn unpack(bytes: &[u8]) -> Self {
+        str::from_utf8(bytes).expect("it was packed").into()
     }
 }
 
-impl Weight for Answer {
-    /// A kept reply has no values. Its weight decides which keys are refused, so it must be the same in every build.
-    fn weight(&self) -> u64 {
-        56
+/// The length decides which keys are refused, so it must be the same in every build. It is that in a snapshot.
+impl Packed for Answer {
+    fn pack(&self) -> Vec<u8> {
+        postcard::to_vec(self).expect("it is plain data")
+    }
+
+    fn unpack(bytes: &[u8]) -> Self {
+        postcard::from_bytes(bytes).expect("it was packed")
     }
 }
 
@@ -71,9 +81,10 @@ impl Answers {
     pub fn set_retention(&mut self, retention: Retention) {
         if self.retention.replace(retention).is_none() {
             let numbered = std::mem::take(&mut self.table);
+            self.next_number = 0;
             self.table.start(0, retention.millis());
             for (name, record) in numbered.iter() {
-                self.table.keep(name.clone(), record.index, record.output.clone(), retention.millis());
+                self.table.keep(name, record.index, record.output, retention.millis());
             }
         }
         self.remove_expired();
@@ -88,8 +99,8 @@ impl Answers {
     pub fn find(&self, identity: &Identity) -> Option<Reply> {
         let may_be_forgotten = |since| self.forgotten.is_some_and(|forgotten| since <= forgotten);
         let is_full = self.retention.is_some_and(|retention| self.table.bytes() >= retention.bytes);
-        match self.table.get(&identity.name).map(|record| &record.output) {
-            Some(answer) if answer.checksum == identity.checksum => Some(answer.reply.clone()),
+        match self.table.get(&identity.name).map(|record| record.output) {
+            Some(answer) if answer.checksum == identity.checksum => Some(answer.reply),
             Some(_) => Some(Reply::Reused),
             None if identity.since.is_some_and(may_be_forgotten) => Some(Reply::Forgotten),
             None => is_full.then_some(Reply::TooManyKeys),
@@ -103,7 +114,8 @@ impl Answers {
         if let Some(retention) = self.retention {
             return self.table.keep(name, version, answer, retention.millis());
         }
-        let number = self.table.last_expiry().map_or(0, |last| last + 1);
+        let number = self.next_number;
+        self.next_number += 1;
         self.table.insert(name, Record { index: version, expires: number, output: answer });
         if let Some(oldest) = number.checked_sub(ANSWERS as u64) {
             self.forgotten = self.forgotten.max(self.table.remove_until(oldest));
@@ -118,8 +130,8 @@ impl Answers {
             return Box::new(head.into_iter().chain(self.table.chunks(PART_BYTES).map(Beside::Retained)));
         }
         let numbered = Vec::from_iter(self.table.iter().map(|(name, record)| {
-            let Answer { checksum, reply } = record.output.clone();
-            (name.clone(), NumberedAnswer { number: record.expires, checksum, version: record.index, reply })
+            let Answer { checksum, reply } = record.output;
+            (name, NumberedAnswer { number: record.expires, checksum, version: record.index, reply })
         }));
         let mut parts = vec![forgotten];
         parts.extend(numbered.chunks(CHUNK).map(|some| Beside::Answers(some.to_vec())));
@@ -132,6 +144,7 @@ impl Answers {
             Beside::Forgotten(version) => self.forgotten = *version,
             Beside::Answers(some) => {
                 for (name, NumberedAnswer { number, checksum, version, reply }) in some.iter().cloned() {
+                    self.next_number = self.next_number.max(number + 1);
                     let output = Answer { checksum, reply };
                     self.table.insert(name, Record { index: version, expires: number, output });
                 }

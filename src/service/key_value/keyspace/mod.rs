@@ -155,7 +155,7 @@ impl Keyspace {
         self.leases.get(number)
     }
 
-    /// Returns the size of the idempotency keys with their replies. Each counts as its length and 256 bytes.
+    /// Returns the [size](crate::service::idempotency::Table::bytes) of the idempotency keys with their replies.
     pub fn key_bytes(&self) -> u64 {
         self.answers.table().bytes()
     }

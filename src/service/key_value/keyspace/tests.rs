@@ -107,10 +107,10 @@ fn the_first_retention_ends_the_evictions_and_covers_the_earlier_keys() {
 #[test]
 fn a_full_table_refuses_new_keys_and_answers_retries_until_they_expire() {
     let mut store = Keyspace::default();
-    assert_eq!(["a", "b"].map(|name| store.apply(&retained(name, 514))), [done(1), done(2)]);
-    assert_eq!(["c", "a"].map(|name| store.apply(&retained(name, 514))), [Reply::TooManyKeys, done(1)]);
+    assert_eq!(["a", "b"].map(|name| store.apply(&retained(name, 108))), [done(1), done(2)]);
+    assert_eq!(["c", "a"].map(|name| store.apply(&retained(name, 108))), [Reply::TooManyKeys, done(1)]);
     let identity = Some(Identity { name: "lease".into(), checksum: 0, since: None });
-    let grant = Action::Grant { identity, ttl: 5 }.with_retention(Retention::new(Duration::from_secs(10), 514));
+    let grant = Action::Grant { identity, ttl: 5 }.with_retention(Retention::new(Duration::from_secs(10), 108));
     assert_eq!(store.apply(&grant), Reply::TooManyKeys);
     assert_eq!(store.apply(&Action::Transact(put("a", "without a key"))), done(3));
     pass_seconds(&mut store, 0..11);
@@ -118,7 +118,7 @@ fn a_full_table_refuses_new_keys_and_answers_retries_until_they_expire() {
 
     let identity = Some(Identity { name: "a".into(), checksum: 7, since: Some(0) });
     let late = Action::Transact(Transaction { identity, ..put("a", "a") });
-    assert_eq!(store.apply(&late.with_retention(Retention::DEFAULT)), Reply::Forgotten);
+    assert_eq!(store.apply(&late.with_retention(Retention::new(Retention::DEFAULT_TIME, u64::MAX))), Reply::Forgotten);
 }
 
 #[test]
