@@ -20,6 +20,7 @@ mod basis;
 mod monitor;
 mod origin;
 mod readable;
+mod spacing;
 mod status;
 mod text;
 

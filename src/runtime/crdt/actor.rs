@@ -5,6 +5,7 @@
 
 use super::basis::Basis;
 use super::readable::{self, Rejection};
+use super::spacing::Spaced;
 use super::status::Contacts;
 use crate::broadcast::durable_causal::{DurableCausal, Message};
 use crate::crdt::{self, Crdt, Dot, Indication, Mergeable, Refusal, Versioned};
@@ -18,7 +19,7 @@ use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use std::sync::{Arc, OnceLock};
 
-type OnLog<T> = Stack<crdt::Replica<Prepared<T>>, DurableCausal<<T as Crdt>::Update, <T as Mergeable>::Part>>;
+type OnLog<T> = Stack<crdt::Replica<Prepared<T>>, Spaced<<T as Crdt>::Update, <T as Mergeable>::Part>>;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Request<T: Crdt> {
@@ -60,7 +61,7 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned>> Process<T> {
         host: Arc<OnceLock<Arc<Members>>>,
         contacts: Contacts,
     ) -> Self {
-        let stack = Stack::new(crdt::Replica::on_log(Prepared { value: initial }), log);
+        let stack = Stack::new(crdt::Replica::on_log(Prepared { value: initial }), Spaced(log));
         Process { stack, update_shape: Shape::of::<T::Update>(), host, contacts }
     }
 
