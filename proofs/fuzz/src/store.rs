@@ -50,6 +50,8 @@ struct Stores {
     new: Vec<u8>,
     killed: Vec<u8>,
     closed: Vec<u8>,
+    /// The write-ahead log of the last two.
+    log: Vec<u8>,
 }
 
 thread_local! {
@@ -70,7 +72,7 @@ const STEPS: Range<u8> = 2..6;
 impl Stores {
     fn make() -> Self {
         let directory = temporary();
-        let mut stores = Stores { directory, new: Vec::new(), killed: Vec::new(), closed: Vec::new() };
+        let mut stores = Stores { directory, new: Vec::new(), killed: Vec::new(), closed: Vec::new(), log: Vec::new() };
         drop(Maps::create(stores.directory.path(), &owner()).expect("it can be made"));
         stores.new = fs::read(stores.file()).expect("it is there");
         let mut store = stores.open().expect("it opens");
@@ -79,7 +81,12 @@ impl Stores {
         stores.killed = fs::read(stores.file()).expect("it is there");
         drop(store);
         stores.closed = fs::read(stores.file()).expect("it is there");
+        stores.log = fs::read(stores.log_file()).expect("it is there");
         stores
+    }
+
+    fn log_file(&self) -> PathBuf {
+        self.directory.path().join("synod.wal")
     }
 
     fn file(&self) -> PathBuf {
@@ -152,6 +159,8 @@ pub fn read(input: &[u8]) {
     STORES.with(|stores| {
         let image = stores.image(&input);
         fs::write(stores.file(), &image).expect("it can be written");
+        // The previous input may have appended to it.
+        fs::write(stores.log_file(), &stores.log).expect("it can be written");
         match within(BUDGET + 4 * image.len(), || stores.open()) {
             Err(error) => {
                 one_line(&error.to_string());

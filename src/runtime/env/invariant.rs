@@ -44,6 +44,11 @@ pub fn is_durable(path: &Path) -> bool {
     Process::current().is_none_or(|process| audit::is_durable(&process, path))
 }
 
+/// Like [`is_durable`], but ignores what a failed sync has lost. It is for files whose free space may stay lost.
+pub fn is_synced(path: &Path) -> bool {
+    Process::current().is_none_or(|process| audit::is_synced(&process, path))
+}
+
 /// In one of `odds` simulated calls, asserts that `check` accepts a copy of `directory` as a power loss now could leave
 /// it. `check` gets the path of the copy, which has no faults and which it may change.
 #[inline]

@@ -98,16 +98,6 @@ pub(super) fn unix_time() -> Duration {
     }
 }
 
-/// Returns a number that changes when the machine restarts. Only Linux has one.
-pub(super) fn boot_id() -> Option<u128> {
-    if let Some(process) = Process::current() {
-        let reboots = lock(&process.world().disk).reboots(process.machine());
-        return Some((process.machine() as u128) << 64 | u128::from(reboots + 1));
-    }
-    let name = std::fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?;
-    u128::from_str_radix(&name.trim().replace('-', ""), 16).ok()
-}
-
 /// Returns the most memory that the process may use, in bytes. Every simulated machine has 16 GiB.
 pub(super) fn memory_limit() -> u64 {
     if Process::current().is_some() { 16 << 30 } else { synod_platform::memory::limit() }

@@ -221,10 +221,6 @@ fn on_exit<S: Service>(cluster: &Arc<Cluster<S>>, id: usize, exit: Exit, mistake
     }
     match exit {
         Exit::Stopped | Exit::Unavailable(_) => {}
-        Exit::Failed(error) if has_failed && error.contains("restart the machine") => {
-            run.note(format!("reboot {name}, as its error advises"));
-            run.world.faults(machine, Faults::cut_power);
-        }
         _ if mistake.as_ref().is_some_and(Mistake::may_be_refused) => {}
         Exit::Failed(error) if error.contains("if its ID was a mistake, empty") => {
             run.note(format!("empty the volume of {name}, as its error advises"));

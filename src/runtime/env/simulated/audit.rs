@@ -1,6 +1,7 @@
 //! Shows what a power loss would leave of a directory, without disturbing its machine.
 
 use super::Process;
+use super::content::Content;
 use super::disk::{ROOT, volume};
 use crate::random::Random;
 use crate::runtime::env::lock;
@@ -10,9 +11,17 @@ use std::path::Path;
 const AUDITOR: usize = usize::MAX;
 
 pub fn is_durable(process: &Process, path: &Path) -> bool {
+    keeps(process, path, Content::is_durable)
+}
+
+pub fn is_synced(process: &Process, path: &Path) -> bool {
+    keeps(process, path, Content::is_synced)
+}
+
+fn keeps(process: &Process, path: &Path, is_kept: fn(&Content) -> bool) -> bool {
     !path.starts_with(&*ROOT)
         || process.faults(|faults| faults.has_damaged_file)
-        || lock(&process.world().disk).is_durable(path)
+        || lock(&process.world().disk).keeps(path, is_kept)
 }
 
 /// Returns `None` if this call is not sampled, or the directory is real.

@@ -48,7 +48,11 @@ impl Content {
     }
 
     pub fn is_durable(&self) -> bool {
-        self.unsynced.is_empty() && !self.has_lost_data
+        self.is_synced() && !self.has_lost_data
+    }
+
+    pub fn is_synced(&self) -> bool {
+        self.unsynced.is_empty()
     }
 
     pub fn change(&mut self, change: Change) {

@@ -46,8 +46,6 @@ pub struct Disk {
     durable: BTreeMap<PathBuf, Entry>,
     unsynced: Vec<Update>,
     inodes: u64,
-    /// The number of power losses of each machine.
-    reboots: BTreeMap<usize, u64>,
 }
 
 fn apply(entries: &mut BTreeMap<PathBuf, Entry>, update: &Update) {
@@ -81,7 +79,6 @@ impl Disk {
     }
 
     pub(super) fn lose_power(&mut self, machine: usize, random: &mut Random) {
-        *self.reboots.entry(machine).or_default() += 1;
         self.replace(machine, self.after_power_loss(machine, random));
     }
 
@@ -101,14 +98,11 @@ impl Disk {
         image(&entries, machine, |path, content| content.after_power_loss(!path.ends_with(NEVER_TORN), random))
     }
 
-    pub fn reboots(&self, machine: usize) -> u64 {
-        self.reboots.get(&machine).copied().unwrap_or(0)
-    }
-
-    pub(super) fn is_durable(&self, path: &Path) -> bool {
+    /// Returns whether a name is durable, and the content of its file satisfies `is_kept`.
+    pub(super) fn keeps(&self, path: &Path, is_kept: fn(&Content) -> bool) -> bool {
         let has_durable_name = self.unsynced.iter().flatten().all(|(changed, _)| !path.starts_with(changed));
         match self.entries.get(path) {
-            Some(Entry::File(inode)) => has_durable_name && lock(inode).content.is_durable(),
+            Some(Entry::File(inode)) => has_durable_name && is_kept(&lock(inode).content),
             _ => has_durable_name,
         }
     }

@@ -33,6 +33,8 @@ pub struct Faults {
     pub path_suffix: &'static str,
     /// Whether the disk is full, but files can still be overwritten.
     pub cannot_grow: bool,
+    /// Whether the disk is full, and reports that only at the sync of a file, as NFS does.
+    pub is_full_at_sync: bool,
     /// Whether syncs wait.
     pub is_disk_hung: bool,
     /// Whether the state machine of a scenario waits.

@@ -182,7 +182,10 @@ impl StorageBackend for OpenFile {
 
     fn sync_data(&self) -> Result<(), BackendError> {
         self.process.begin_sync(&self.path)?;
-        let synced = self.process.faults(|faults| faults.attempt(Operation::Sync, &self.path));
+        let synced = self.process.faults(|faults| match faults.is_full_at_sync {
+            true => Err(ErrorKind::StorageFull.into()),
+            false => faults.attempt(Operation::Sync, &self.path),
+        });
         let content = &mut lock(&self.inode).content;
         match synced {
             Ok(()) => content.sync(),

@@ -44,8 +44,6 @@ pub enum Fault {
         /// The latest supported format version.
         known: u32,
     },
-    /// An `fsync` has failed since the machine booted, so reads may return data that is not on disk.
-    Unsynced,
     /// A file is corrupt, truncated, or not Synod storage.
     #[doc(alias = "Corrupt")]
     Torn {
@@ -105,10 +103,6 @@ impl Display for Fault {
                 f,
                 "format {found} is not supported (the latest is {known}); run the version of Synod that wrote it"
             ),
-            Fault::Unsynced => f.write_str(
-                "fsync has failed since this machine booted, so reads may return data that is not on disk; restart the \
-                 machine, or replace the disk",
-            ),
             Fault::Torn { what } => write!(
                 f,
                 "damaged ({what}) and left unchanged; replace this node as after a lost disk, or repair the disk"
@@ -147,11 +141,17 @@ impl error::Error for Fault {
     }
 }
 
+/// Returns whether more space would end an error.
+pub(super) fn is_full(error: &io::Error) -> bool {
+    use io::ErrorKind::{FileTooLarge, QuotaExceeded, StorageFull, WriteZero};
+    matches!(error.kind(), StorageFull | QuotaExceeded | FileTooLarge | WriteZero)
+}
+
 impl From<io::Error> for Fault {
     fn from(error: io::Error) -> Self {
-        use io::ErrorKind::{FileTooLarge, InvalidData, QuotaExceeded, StorageFull, UnexpectedEof, WriteZero};
+        use io::ErrorKind::{InvalidData, UnexpectedEof};
         match error.kind() {
-            StorageFull | QuotaExceeded | FileTooLarge | WriteZero => Fault::Full(error),
+            _ if is_full(&error) => Fault::Full(error),
             UnexpectedEof => Fault::torn("a file is truncated"),
             InvalidData => Fault::torn(error.to_string()),
             _ => Fault::Io(error),

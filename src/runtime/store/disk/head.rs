@@ -5,7 +5,7 @@
 //! | --- | --- |
 //! | 0 .. 20 | the magic bytes, the format version, and a checksum of both; the same in every format |
 //! | 20 .. 1024 | the [`Owner`], and a checksum of all preceding bytes, computed with the first format's version |
-//! | 1024 .. 1044 | after a failed sync: the machine's boot ID at the failure, and a checksum |
+//! | 1024 .. 1044 | after a failed sync: 16 zeros, and a checksum |
 //! | 1044 .. 2048 | the [starting positions](History) of the latest incarnations, and a checksum |
 //! | 2048 .. 2060, 3072 .. 3084 | two witnesses |
 //!
@@ -20,9 +20,9 @@
 //! new number, which it gets before its first write. A version of Synod rejects formats that it does not support.
 //!
 //! The marker of a **failed sync** is written like a witness, after the failure, and may reach the disk late or never.
-//! It is read back from the operating system's page cache, so it is present for as long as that cache may differ from
-//! the disk. Versions of Synod that support neither this marker nor the starting positions write zeros there, or leave
-//! those bytes unchanged.
+//! It is read back from the operating system's page cache, and stays until the storage is [repaired](super::repair).
+//! Any 16 bytes with their checksum count as the marker, since earlier versions wrote a boot ID there. Versions of
+//! Synod that support neither this marker nor the starting positions write zeros there, or leave those bytes unchanged.
 
 use super::{Fault, Owner};
 use crate::encoding::cause;
@@ -56,15 +56,6 @@ const BEGINNINGS_LENGTH: usize = WITNESSES_AT[0] - BEGINNINGS_AT;
 const WITNESSES_AT: [usize; 2] = [2048, 3072];
 const WITNESS_LENGTH: usize = 12;
 
-/// A boot ID, which identifies the period between two restarts of the machine, and so the lifetime of its memory.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Boot(pub u128);
-
-impl Boot {
-    /// The ID on systems that have no boot IDs.
-    pub const UNNAMED: Boot = Boot(0);
-}
-
 /// The content of the head.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Head {
@@ -72,8 +63,8 @@ pub(super) struct Head {
     pub owner: Owner,
     /// The number of the last commit that is known to have been durable.
     pub witnessed: u64,
-    /// The boot of the machine in which a sync has failed, if one has.
-    pub unsynced: Option<Boot>,
+    /// Whether a sync has failed since the last repair.
+    pub unsynced: bool,
     /// The starting positions of the latest incarnations.
     pub beginnings: Vec<Moment>,
 }
@@ -115,8 +106,7 @@ pub(super) fn decode(page: &[u8]) -> Result<Head, Fault> {
     let owner = postcard::from_bytes(&page[OWNER_AT..OWNER_CHECKSUM_AT])
         .map_err(|error| Fault::torn(format!("cannot decode the owner field: {}", cause(&error))))?;
     let witnessed = WITNESSES_AT.into_iter().filter_map(|place| witness(&page[place..])).max();
-    let unsynced = &page[UNSYNCED_AT..];
-    let unsynced = sealed(unsynced, 16).then(|| Boot(u128::from_le_bytes(array(unsynced, 0))));
+    let unsynced = sealed(&page[UNSYNCED_AT..], 16);
     let beginnings = &page[BEGINNINGS_AT..WITNESSES_AT[0]];
     let beginnings = match sealed(beginnings, BEGINNINGS_LENGTH - 4) {
         true => postcard::take_from_bytes(beginnings).map(|(beginnings, _)| beginnings).unwrap_or_default(),
@@ -153,11 +143,10 @@ pub(super) fn testify(medium: &dyn StorageBackend, commit: u64) -> io::Result<()
     Ok(medium.write(earlier as u64, &bytes)?)
 }
 
-/// Sets or clears the boot of the machine in which a sync has failed.
-pub(super) fn note_unsynced(medium: &dyn StorageBackend, boot: Option<Boot>) -> io::Result<()> {
+/// Sets or clears the marker of a failed sync.
+pub(super) fn note_unsynced(medium: &dyn StorageBackend, is_unsynced: bool) -> io::Result<()> {
     let mut bytes = [0; UNSYNCED_LENGTH];
-    if let Some(Boot(name)) = boot {
-        bytes[..16].copy_from_slice(&name.to_le_bytes());
+    if is_unsynced {
         seal(&mut bytes, 16);
     }
     Ok(medium.write(UNSYNCED_AT as u64, &bytes)?)
@@ -213,7 +202,7 @@ mod tests {
         let page = encode(&owner()).expect("the longest name fits");
         assert_eq!(
             decode(&page).expect("a head"),
-            Head { format: FORMAT, owner: owner(), witnessed: 0, unsynced: None, beginnings: Vec::new() }
+            Head { format: FORMAT, owner: owner(), witnessed: 0, unsynced: false, beginnings: Vec::new() }
         );
         let longer = "x".repeat(LONGEST_NAME + 1);
         for owner in [Owner { cluster: longer.clone(), ..owner() }, Owner { algorithm: longer, ..owner() }] {
@@ -275,15 +264,24 @@ mod tests {
         let medium = InMemoryBackend::new();
         medium.set_len(LENGTH).expect("there is memory");
         medium.write(0, &encode(&owner()).expect("the longest name fits")).expect("there is memory");
-        for boot in [None, Some(Boot(u128::MAX - 1)), Some(Boot::UNNAMED), None] {
-            note_unsynced(&medium, boot).expect("there is memory");
+        for unsynced in [false, true, false] {
+            note_unsynced(&medium, unsynced).expect("there is memory");
             testify(&medium, 7).expect("there is memory");
             let mut page = vec![0; LENGTH as usize];
             medium.read(0, &mut page).expect("it was written");
-            let expected =
-                Head { format: FORMAT, owner: owner(), witnessed: 7, unsynced: boot, beginnings: Vec::new() };
+            let expected = Head { format: FORMAT, owner: owner(), witnessed: 7, unsynced, beginnings: Vec::new() };
             assert_eq!(decode(&page).expect("a head"), expected);
         }
+    }
+
+    #[test]
+    fn the_boot_id_of_an_earlier_release_counts_as_the_marker() {
+        let page = encode(&owner()).expect("the longest name fits");
+        let head = with(&page, |page| {
+            page[UNSYNCED_AT..][..16].fill(7);
+            seal(&mut page[UNSYNCED_AT..], 16);
+        });
+        assert!(head.expect("a head").unsynced);
     }
 
     #[test]
@@ -297,7 +295,7 @@ mod tests {
         let mut page = vec![0; LENGTH as usize];
         medium.read(0, &mut page).expect("it was written");
         let head = decode(&page).expect("a head");
-        assert_eq!((head.beginnings, head.witnessed, head.unsynced), (longest, 7, None));
+        assert_eq!((head.beginnings, head.witnessed, head.unsynced), (longest, 7, false));
         let torn = with(&page, |page| page[BEGINNINGS_AT + 500] ^= 1).expect("a head");
         assert_eq!((torn.beginnings, torn.witnessed), (Vec::new(), 7));
     }
@@ -314,7 +312,7 @@ mod tests {
             match with(&page, |page| page[at] ^= by) {
                 Ok(head) => prop_assert_eq!(
                     head,
-                    Head { format: FORMAT, owner: owner(), witnessed: 0, unsynced: None, beginnings: Vec::new() }
+                    Head { format: FORMAT, owner: owner(), witnessed: 0, unsynced: false, beginnings: Vec::new() }
                 ),
                 Err(Fault::Torn { .. }) => prop_assert!(at < OWNER_CHECKSUM_AT + 4),
                 Err(other) => prop_assert!(false, "{}", other),

@@ -131,6 +131,12 @@ impl Log {
         Ok(medium::sync(&self.medium, &self.store)?)
     }
 
+    /// Writes the record with this number once more, if the log has it.
+    pub fn write_again(&self, number: u64) -> Result<(), Fault> {
+        let Some(slot) = self.waiting.iter().rfind(|slot| slot.number == number) else { return Ok(()) };
+        Ok(medium::write_again(&self.medium, slot.start..slot.start + slot.length)?)
+    }
+
     pub fn name(&self) -> Name {
         (self.key, self.length)
     }

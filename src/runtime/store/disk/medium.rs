@@ -2,14 +2,16 @@
 //! Sibling files may hold the [log](super::log) and the [pieces](super::pieces).
 
 use super::directory::sync_directory;
-use super::head::{self, Boot};
+use super::error::is_full;
+use super::head;
+use crate::runtime::env::Tunable;
 use crate::runtime::env::fs::{File, Lock, Mode};
-use crate::runtime::env::{self, Tunable};
 use redb::{BackendError, StorageBackend};
 use std::collections::BTreeMap;
 use std::io;
 use std::ops::Range;
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// The file of the log. Its name does not end in `.log`, because people delete such files.
@@ -23,8 +25,9 @@ pub(super) type Medium = Arc<dyn Ground>;
 
 /// The operations on a medium.
 pub(super) trait Ground: StorageBackend {
-    /// Returns the boot of the machine in which the medium is read.
-    fn boot(&self) -> Boot;
+    /// Returns the flag that a failed [`sync`] sets on the store's own medium. It stands in for the marker in the head,
+    /// which a full disk may refuse.
+    fn unsynced(&self) -> &AtomicBool;
 
     /// Opens the medium with this name beside this one. If it is `wanted`, it is created if necessary, and
     /// its name is made durable.
@@ -37,12 +40,13 @@ pub(super) struct InDirectory {
     file: Box<dyn StorageBackend>,
     directory: PathBuf,
     is_writable: bool,
+    unsynced: AtomicBool,
     _lock: Option<Lock>,
 }
 
 impl InDirectory {
     pub fn new(file: File, lock: Option<Lock>, directory: PathBuf, is_writable: bool) -> Self {
-        InDirectory { file: file.into_backend(), directory, is_writable, _lock: lock }
+        InDirectory { file: file.into_backend(), directory, is_writable, unsynced: AtomicBool::new(false), _lock: lock }
     }
 }
 
@@ -69,8 +73,8 @@ impl StorageBackend for InDirectory {
 }
 
 impl Ground for InDirectory {
-    fn boot(&self) -> Boot {
-        env::boot_id().map_or(Boot::UNNAMED, Boot)
+    fn unsynced(&self) -> &AtomicBool {
+        &self.unsynced
     }
 
     fn beside(&self, name: &str, wanted: bool) -> io::Result<Medium> {
@@ -85,37 +89,21 @@ impl Ground for InDirectory {
     }
 }
 
-/// Waits until all writes to a medium are on the disk. A failure is noted in the head of the store.
+/// Waits until all writes to a medium are on the disk. After a failure, the store needs a [repair](super::repair).
 pub(super) fn sync(medium: &Medium, store: &Medium) -> io::Result<()> {
-    // This includes a sync that failed because the disk is full: the lost content may still be readable, so a later
-    // sync would prove nothing.
     medium.sync_data().map_err(io::Error::from).map_err(|error| {
-        // If the mark cannot be written either, nothing more can be done.
-        head::note_unsynced(&**store, Some(store.boot())).ok();
-        io::Error::other(format!("fsync failed ({error}); restart the machine, or replace the disk"))
+        // Also if the disk is merely full: the lost content may still be readable, so a later sync would prove nothing.
+        store.unsynced().store(true, Relaxed);
+        // If the marker cannot be written either, only this process knows.
+        head::note_unsynced(&**store, true).ok();
+        // Some other kinds would be taken for corruption.
+        let kind = if is_full(&error) { error.kind() } else { io::ErrorKind::Other };
+        io::Error::new(kind, format!("fsync failed: {error}"))
     })
 }
 
 /// The number of bytes that are rewritten at once.
 const CHUNK: Tunable<usize> = Tunable::new("store rewrite chunk", 64 << 10, 8 << 10..=32 << 10);
-
-/// Writes the whole store once more, and waits until it is on the disk. Then everything that can be read is on the
-/// disk, and not in memory alone.
-pub(super) fn renew(store: &Medium) -> io::Result<()> {
-    for name in [PIECES_FILE, LOG_FILE] {
-        match store.beside(name, false) {
-            Ok(medium) => {
-                write_again(&medium, 0..medium.len()?)?;
-                sync(&medium, store)?;
-            }
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            Err(error) => return Err(error),
-        }
-    }
-    write_again(store, 0..store.len()?)?;
-    head::note_unsynced(&**store, None)?;
-    sync(store, store)
-}
 
 /// Writes these bytes of a medium once more.
 pub(super) fn write_again(medium: &Medium, range: Range<u64>) -> io::Result<()> {
@@ -223,8 +211,8 @@ impl StorageBackend for Rehearsal {
 }
 
 impl Ground for Rehearsal {
-    fn boot(&self) -> Boot {
-        self.beneath.boot()
+    fn unsynced(&self) -> &AtomicBool {
+        self.beneath.unsynced()
     }
 
     fn beside(&self, name: &str, wanted: bool) -> io::Result<Medium> {
@@ -259,8 +247,8 @@ mod tests {
     use redb::backends::InMemoryBackend;
 
     impl Ground for InMemoryBackend {
-        fn boot(&self) -> Boot {
-            Boot::UNNAMED
+        fn unsynced(&self) -> &AtomicBool {
+            unreachable!("a sync in memory does not fail")
         }
 
         fn beside(&self, _: &str, _: bool) -> io::Result<Medium> {

@@ -9,8 +9,8 @@
 //! that falsely reports data as durable can break this guarantee undetectably.
 //!
 //! **Torn sectors.** A power loss may destroy a whole sector of up to 4 KiB that is being written. In the log and the
-//! pieces, such a sector never holds durable data. The header page and redb's header are rewritten in place: if one of
-//! them is destroyed, the storage is rejected as corrupt.
+//! pieces, such a sector never holds durable data. The header page and redb's header are rewritten in place, as is what
+//! a repair after a failed `fsync` writes: if such a sector is destroyed, the storage is rejected as corrupt.
 //!
 //! **Integrity.** Every entry and every database page has a checksum. Storage that was modified externally is rejected
 //! and left unchanged, byte for byte: it is first opened with all writes kept in memory, and verified in full. Opening,
@@ -38,12 +38,11 @@
 //! verifies it in full, and continues. It does not matter whether the failed save wrote its value, because the same
 //! value is saved again.
 //!
-//! **A failed `fsync`** is a permanent error. Linux, and possibly other systems, then marks the unwritten data as clean
-//! and serves it from the page cache. After a reboot that data is gone, along with everything built on it. The storage
-//! therefore accepts no further calls, writes the machine's boot ID to its header, and cannot be opened again until the
-//! machine reboots. After a reboot, reads come from the disk and are verified as usual. Only Linux provides a boot ID
-//! (in `/proc`). On other systems, the next process to open the storage first rewrites and syncs all of it: either
-//! everything reaches the disk, or the disk fails again and the storage stays closed.
+//! **A failed `fsync`** is transient too if it reports a full disk, as NFS does, and otherwise ends this use of the
+//! storage. Linux then marks the unwritten data as clean and serves it from the page cache, so no later `fsync` would
+//! write it. The failure is therefore noted in the header. The next call or the next process first *repairs* the
+//! storage: it writes the database's pages and the unacknowledged record of the log again, syncs them, and verifies
+//! the result. Either all of that reaches the disk, or the call fails and the next one repeats the repair.
 //!
 //! **Cost.** A save appends its entry to the log and waits for one `fsync`. An entry above 256 KiB goes to the database
 //! instead, with redb's one-phase commit. (Its two-phase commit needs two `fsync`s, and only protects against an
@@ -76,6 +75,7 @@ mod new_file;
 mod pieces;
 mod reader;
 mod record;
+mod repair;
 mod saving;
 #[cfg(test)]
 mod tests;
@@ -101,13 +101,13 @@ use crate::runtime::env::fs::{File, Mode};
 use crate::runtime::env::invariant;
 use database::Contained;
 use entry::Extent;
-use head::Boot;
 use invariants::{Event, Events};
 use log::Log;
 use medium::{InDirectory, Medium};
 use pieces::{Pieces, Place};
 use reader::Read;
 use redb::Database;
+use repair::repair;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
@@ -117,6 +117,7 @@ use std::io;
 use std::marker::PhantomData;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use writing::Writing;
 
 /// The name of the store's file in its directory.
@@ -239,9 +240,9 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     ///
     /// # Errors
     ///
-    /// Fails with [`Fault::Vanished`], [`Fault::InUse`], [`Fault::Foreign`], [`Fault::Newer`], [`Fault::Unsynced`],
-    /// [`Fault::Torn`] or [`Fault::Mistyped`], without changing the files. Fails with [`Fault::Full`] or [`Fault::Io`]
-    /// if the operating system reports an error.
+    /// Fails with [`Fault::Vanished`], [`Fault::InUse`], [`Fault::Foreign`], [`Fault::Newer`], [`Fault::Torn`] or
+    /// [`Fault::Mistyped`], without changing the files. Fails with [`Fault::Full`] or [`Fault::Io`] if the operating
+    /// system reports an error.
     pub fn open(directory: impl AsRef<Path>, owner: &Owner) -> Result<Self, Error> {
         let directory = directory.as_ref();
         let opened = existing(directory, true).and_then(|medium| Self::open_on(medium, directory, owner));
@@ -253,7 +254,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     ///
     /// # Errors
     ///
-    /// Fails like [`open`](Disk::open), except that storage whose `fsync` has failed is read too.
+    /// Fails like [`open`](Disk::open).
     pub fn read(directory: impl AsRef<Path>, owner: &Owner) -> Result<Option<S>, Error> {
         let directory = directory.as_ref();
         let read = existing(directory, false)
@@ -263,13 +264,8 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
 
     fn open_on(medium: Medium, directory: &Path, owner: &Owner) -> Result<Self, Fault> {
         let head = own_head(&medium, owner)?;
-        match head.unsynced {
-            None => {}
-            // Whether the machine was restarted since cannot be known.
-            Some(boot) if [boot, medium.boot()].contains(&Boot::UNNAMED) => medium::renew(&medium)?,
-            Some(boot) if boot == medium.boot() => return Err(Fault::Unsynced),
-            // The machine was restarted, so everything that is read is on the disk.
-            Some(_) => {}
+        if head.unsynced {
+            repair::<S, F>(&medium, head.witnessed)?;
         }
         let Read { extent, value: found, places, log, encoding } = rehearse::<S, F>(&medium, head.witnessed)?;
         log.iter().try_for_each(Log::sync)?;
@@ -354,6 +350,9 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
 
     /// Opens the database again, which accepts no call after an error.
     fn reopen(&mut self) -> Result<Contained, Fault> {
+        if self.medium.unsynced().load(Relaxed) {
+            repair::<S, F>(&self.medium, self.extent.last)?;
+        }
         let Read { extent, value, places, log, encoding } = rehearse::<S, F>(&self.medium, self.extent.last)?;
         let database = Contained::open(self.medium.clone())?;
         (self.extent, self.before, self.places) = (extent, value.as_ref().and_then(F::remembered), places);

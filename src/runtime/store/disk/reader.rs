@@ -62,6 +62,10 @@ pub(super) fn read<S: Serialize + DeserializeOwned, F: Form<S>>(
     }
     let mut log = guarded(|| log_name(database))?.map(in_log).transpose()?;
     if let Some(log) = &mut log {
+        // A later start would otherwise be the table's first entry, which must have a whole value.
+        if settled == 0 && first_stored.is_none() && !log.waiting().is_empty() {
+            return Err(Fault::torn(format!("the first record is missing in {FILE}")));
+        }
         // The entries before a whole value in the log may be overwritten already.
         let whole = log.waiting().iter().rfind(|slot| slot.kind == Kind::Whole);
         first = whole.map_or(first, |whole| whole.number.max(first));

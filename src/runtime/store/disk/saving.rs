@@ -9,11 +9,12 @@ use super::record::{Kind, Sealed};
 use super::writing::{self, Writing};
 use super::{Disk, Fault, delta, head, journal, medium, read};
 use crate::runtime::codec::{self, Encoding};
-use crate::runtime::env::invariant::is_durable;
+use crate::runtime::env::invariant::is_synced;
 use crate::runtime::env::{self, Tunable, invariant};
 use redb::Database;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use std::sync::atomic::Ordering::Relaxed;
 use synod_core::runtime::round_trip;
 
 /// The least number of bytes of announced pieces that are written between two saves. The next save may have to wait for
@@ -41,7 +42,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             let count = if entry.is_whole() { 0 } else { self.due_with_commit() };
             return self.write_through(database, count, &entry);
         }
-        invariant!(is_durable(&self.directory.join(medium::LOG_FILE)), "record {} is not durable", entry.first);
+        invariant!(is_synced(&self.directory.join(medium::LOG_FILE)), "record {} is not synced", entry.first);
         self.extent = self.extent.with(&entry);
         self.reached()
     }
@@ -58,10 +59,11 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     }
 
     /// Appends an entry to the log if it qualifies and fits, and returns whether it did. A whole value that replaces
-    /// pieces does not qualify: the journal references the pieces until it holds a whole value itself.
+    /// pieces does not qualify: the journal references the pieces until it holds a whole value itself. Nor
+    /// does the very first entry, which the reader expects in the journal.
     fn append(&mut self, entry: &Entry) -> Result<bool, Fault> {
         match &mut self.log {
-            Some(log) if !entry.is_whole() || self.places.is_empty() => log.append(entry),
+            Some(log) if entry.first > 1 && (!entry.is_whole() || self.places.is_empty()) => log.append(entry),
             _ => Ok(false),
         }
     }
@@ -299,8 +301,8 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// Replaces the entries that a value includes by the value, whose pieces are written, and writes the next entry.
     fn settle(&mut self, database: &Database, whole: &Writing<S>, entry: Option<&Entry>) -> Result<(), Fault> {
         invariant!(
-            whole.is_whole() && is_durable(&self.directory.join(medium::PIECES_FILE)),
-            "the journal is to name pieces that are not durable"
+            whole.is_whole() && is_synced(&self.directory.join(medium::PIECES_FILE)),
+            "the journal is to name pieces that are not synced"
         );
         let after = self.extent.weights.1 - whole.before;
         let value = (whole.last, after, whole.places());
@@ -331,8 +333,9 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
                 self.check_invariants(Event::AnnouncedPieces, None);
             }
             return match written {
-                // The next save will need the room and report the error.
-                Err(Fault::Full(_)) => Ok(false),
+                // The next save will need the room and report the error. After a failed sync, however, the pieces that
+                // count as written may be lost.
+                Err(Fault::Full(_)) if !self.medium.unsynced().load(Relaxed) => Ok(false),
                 written => written.map(|()| true),
             };
         }

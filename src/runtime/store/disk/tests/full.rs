@@ -2,7 +2,6 @@
 
 use super::simulated::Faults;
 use super::*;
-use crate::random::Random;
 
 /// Saves on a disk with these faults. Whatever happens, the acknowledged values are there later. A store whose disk is
 /// not merely full accepts no further call.
@@ -29,22 +28,9 @@ fn check<F: Form<Map>>(faults: Faults) -> Option<Fault> {
     }
     drop(store);
     let (saving, fault) = failed.unzip();
-    let later = match fault {
-        Some(Fault::Io(_)) => restarted::<F>(&medium),
-        // There is room again.
-        _ => medium.after_crash(),
-    };
-    let (_, found) = found::<F>(&later).expect("it opens");
+    let (_, found) = found::<F>(&medium.after_crash()).expect("it opens");
     assert!(found == saved || found == saving, "{faults:?}");
     fault
-}
-
-/// Restarts the machine of a disk that has failed to sync. Until then the store is refused and left as it is.
-fn restarted<F: Form<Map>>(medium: &Simulated) -> Simulated {
-    let before = medium.after_crash();
-    let refused = open::<F>(&before).expect_err("what is read may be in memory alone");
-    assert!(matches!(refused, Fault::Unsynced) && before.changes() == 0, "{refused}");
-    before.after_power_loss(&mut Random::new(before.content().len() as u64))
 }
 
 #[test]
@@ -105,37 +91,6 @@ fn a_sync_that_fails_stops_the_store_and_loses_nothing() {
         for fault in [check::<Whole>(faults), check::<Changes>(faults)] {
             assert!(matches!(fault, Some(Fault::Io(_))), "sync {failing}: {fault:?}");
         }
-    }
-}
-
-/// Saved values are durable; only what closing writes may be lost.
-#[test]
-fn a_sync_that_fails_when_the_store_is_closed_is_noticed_as_well() {
-    let medium = new_medium();
-    let (told, store) = run::<Changes>(&medium, 0..4);
-    medium.fail(Faults { failing_sync: Some(1), ..Faults::default() });
-    drop(store);
-    assert_eq!(found::<Changes>(&restarted::<Changes>(&medium)).expect("it opens"), (2, told.saved));
-}
-
-/// A reboot cannot be detected, so the whole store is rewritten and synced.
-#[test]
-fn without_boot_ids_a_failed_sync_is_repaired_by_rewriting() {
-    for failing in 1..=8 {
-        let medium = made_on(Simulated::of_unnamed_boot());
-        medium.fail(Faults { failing_sync: Some(failing + 6), ..Faults::default() });
-        let (told, store) = run::<Changes>(&medium, 0..20);
-        assert!(matches!(store, Err(Fault::Io(_))), "{store:?}");
-        drop(store);
-        let again = medium.after_crash();
-        let (_, saved) = found::<Changes>(&again).expect("it opens");
-        assert!(saved == told.saved || saved == told.saving, "sync {failing}");
-        let later = again.after_power_loss(&mut Random::new(failing as u64));
-        assert_eq!(found::<Changes>(&later).expect("it opens").1, saved, "sync {failing}");
-        // After that the mark is gone.
-        later.fail(Faults::default());
-        drop(open::<Changes>(&later).expect("it opens"));
-        assert!(later.changes() < 20, "{} changes", later.changes());
     }
 }
 

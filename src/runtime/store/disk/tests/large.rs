@@ -243,9 +243,26 @@ fn a_sync_that_fails_between_two_saves_stops_the_store() {
     assert!(matches!(error.fault, Fault::Io(_)) && !store.may_pass(&error), "{error}");
     assert!(matches!(store.save(&book(9)), Err(Error { fault: Fault::Stopped, .. })));
     drop(store);
-    assert!(matches!(open_books(&medium.after_crash()), Err(Fault::Unsynced)));
-    let restarted = medium.after_power_loss(&mut Random::new(1));
-    assert_eq!(found_book(&restarted).expect("it opens"), Some(book(8)));
+    assert_eq!(found_book(&medium.after_crash()).expect("it opens"), Some(book(8)));
+}
+
+#[test]
+fn pieces_whose_sync_has_reported_a_full_disk_are_written_again() {
+    let mut random = Random::new(3);
+    for failing in 1.. {
+        let medium = new_medium();
+        let mut store = read_on(&medium, 0..1).2.expect("nothing fails");
+        medium.fail(Faults { failing_sync: Some(failing), is_full_at_sync: true, ..Faults::default() });
+        for line in 1..17 {
+            store.save(&book(line)).or_else(|_| store.save(&book(line))).expect("only one sync fails");
+            while store.catch_up().expect("an error would stop the node") {}
+            let found = open_books(&medium.after_power_loss(&mut random)).map(|store| store.found);
+            assert_eq!(found.expect("it opens"), Some(book(line)), "sync {failing}");
+        }
+        if medium.syncs() < failing {
+            break;
+        }
+    }
 }
 
 #[test]

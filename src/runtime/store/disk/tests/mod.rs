@@ -2,8 +2,10 @@
 
 mod crash;
 mod full;
+mod handles;
 mod large;
 mod refusal;
+mod repair;
 mod ring;
 mod rot;
 mod sectors;
@@ -19,6 +21,9 @@ use synod_core::runtime::round_trip;
 
 /// A key-value store with values large enough that its journal is occasionally compacted.
 type Map = BTreeMap<u8, Vec<u8>>;
+
+/// The bytes that opening and starting may write. Most of them overwrite free pages of the database.
+const START_BYTES: usize = 128 << 10;
 
 fn owner() -> Owner {
     Owner { cluster: "kitchen".into(), node: Id::from(1), algorithm: "cooking".into() }

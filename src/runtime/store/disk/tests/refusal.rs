@@ -79,21 +79,24 @@ fn a_later_format_is_refused() {
     assert!(matches!(refused(&directory, &owner()), Fault::Newer { found: 7, known: 6 }));
 }
 
-/// Only Linux has boot IDs.
-#[cfg(target_os = "linux")]
 #[test]
-fn a_store_whose_disk_has_failed_to_sync_is_refused_until_the_machine_is_restarted() {
+fn real_files_are_repaired_after_a_failed_sync_without_filling_their_holes() {
     let directory = made();
     let place = directory.path().join("store");
-    let note = |boot: fn(Boot) -> Boot| {
-        let medium = existing(&place, true).expect("it is there");
-        head::note_unsynced(&*medium, Some(boot(medium.boot()))).expect("it can be written");
-    };
-    note(|boot| boot);
-    let fault = refused(&directory, &owner());
-    assert!(matches!(fault, Fault::Unsynced) && fault.to_string().contains("restart the machine"), "{fault}");
-    note(|boot| Boot(boot.0 ^ 1));
-    assert_eq!(Maps::open(&place, &owner()).expect("it opens").start().expect("it can start"), (2, Some(value(1))));
+    let mut store = Maps::open(&place, &owner()).expect("it opens");
+    let large = Map::from([(0, vec![1; 4 << 20])]);
+    store.start().and_then(|_| store.save(&large)).expect("nothing fails");
+    head::note_unsynced(&*store.medium, true).expect("it can be written");
+    drop(store);
+    #[cfg(unix)]
+    let bytes = || 512 * std::os::unix::fs::MetadataExt::blocks(&place.join(FILE).metadata().expect("it is there"));
+    #[cfg(unix)]
+    let before = bytes();
+    let mut store = Maps::open(&place, &owner()).expect("it opens");
+    assert!(!read_head(&*store.medium).expect("it is whole").unsynced);
+    assert!(store.start().expect("it can start") == (3, Some(large)));
+    #[cfg(unix)]
+    assert!(bytes() <= before + START_BYTES as u64, "{} bytes after {before}", bytes());
 }
 
 /// A child process has such a copy between its `fork` and its `exec`.

@@ -1,12 +1,12 @@
 //! A simulated disk, which fills up, fails, stops in the middle, and loses unsynced data as disks under Linux do.
 
 use super::super::FILE;
-use super::super::head::Boot;
 use super::super::medium::{Ground, LOG_FILE, Medium, PIECES_FILE};
 use crate::random::Random;
 use crate::runtime::env::simulated::content::{Change, Content};
 use redb::{BackendError, StorageBackend};
 use std::io;
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, MutexGuard};
 
 /// The names of a store's files, in the order in which a disk has them.
@@ -17,7 +17,7 @@ const LOG: usize = 128 << 10;
 
 /// One of the files of a disk. Clones are the same file.
 #[derive(Clone, Debug)]
-pub struct Simulated(Arc<Mutex<State>>, usize);
+pub struct Simulated(Arc<Mutex<State>>, usize, Arc<AtomicBool>);
 
 #[derive(Clone, Debug)]
 struct State {
@@ -26,7 +26,6 @@ struct State {
     changes: usize,
     syncs: usize,
     faults: Faults,
-    boot: Boot,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -45,25 +44,21 @@ pub struct Faults {
     /// The number of a sync that fails. Some of the unsynced data are lost, but are read as if they were there, and no
     /// later sync repairs that.
     pub failing_sync: Option<usize>,
+    /// Whether that sync reports a full disk.
+    pub is_full_at_sync: bool,
+    /// Whether that sync leaves no room for any write.
+    pub refuses_writes_after_sync: bool,
 }
 
 impl Simulated {
     /// Creates a disk with this durable content.
     pub fn holding(image: Vec<u8>) -> Self {
-        Self::read_in(Boot(1), image)
+        Self::of_files([File::holding(image), File::default(), File::holding(vec![0; LOG])])
     }
 
-    /// Creates a disk of a system that does not identify its boots.
-    pub fn of_unnamed_boot() -> Self {
-        Self::read_in(Boot::UNNAMED, Vec::new())
-    }
-
-    fn read_in(boot: Boot, image: Vec<u8>) -> Self {
-        Self::of_files(boot, [File::holding(image), File::default(), File::holding(vec![0; LOG])])
-    }
-
-    fn of_files(boot: Boot, files: [File; 3]) -> Self {
-        Simulated(Arc::new(Mutex::new(State { files, changes: 0, syncs: 0, faults: Faults::default(), boot })), 0)
+    fn of_files(files: [File; 3]) -> Self {
+        let state = State { files, changes: 0, syncs: 0, faults: Faults::default() };
+        Simulated(Arc::new(Mutex::new(state)), 0, Arc::default())
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -76,7 +71,7 @@ impl Simulated {
 
     /// Returns the file with this name.
     pub fn file(&self, name: &str) -> Self {
-        Simulated(self.0.clone(), place(name))
+        Simulated(self.0.clone(), place(name), self.2.clone())
     }
 
     /// Returns a disk of its own with the same content, all of it durable, but for this file.
@@ -89,7 +84,7 @@ impl Simulated {
     /// Returns a disk of its own with the same content, all of it durable.
     pub fn at_rest(&self) -> Self {
         let state = self.state();
-        Self::of_files(state.boot, state.files.each_ref().map(|file| file.with(file.content.image.to_vec())))
+        Self::of_files(state.files.each_ref().map(|file| file.with(file.content.image.to_vec())))
     }
 
     /// Returns the number of changes and syncs.
@@ -109,7 +104,7 @@ impl Simulated {
 
     /// Returns the disk after a crash of the process: with everything that was written, synced or not.
     pub fn after_crash(&self) -> Self {
-        let again = Simulated(Arc::new(Mutex::new(self.state().clone())), self.1);
+        let again = Simulated(Arc::new(Mutex::new(self.state().clone())), self.1, Arc::default());
         again.fail(Faults::default());
         again
     }
@@ -123,12 +118,11 @@ impl Simulated {
     /// Returns the disk after a loss of power that may destroy sectors of these files.
     pub fn after_tearing(&self, names: &[&str], random: &mut Random) -> Self {
         let state = self.state();
-        let boot = if state.boot == Boot::UNNAMED { Boot::UNNAMED } else { Boot(state.boot.0 + 1) };
         let files = NAMES.map(|name| {
             let file = &state.files[place(name)];
             file.with(file.content.after_power_loss(names.contains(&name), random).to_vec())
         });
-        Self::of_files(boot, files)
+        Self::of_files(files)
     }
 }
 
@@ -173,8 +167,8 @@ impl State {
 }
 
 impl Ground for Simulated {
-    fn boot(&self) -> Boot {
-        self.state().boot
+    fn unsynced(&self) -> &AtomicBool {
+        &self.2
     }
 
     fn beside(&self, name: &str, wanted: bool) -> io::Result<Medium> {
@@ -187,7 +181,7 @@ impl Ground for Simulated {
             state.count()?;
             state.files[place].exists = true;
         }
-        Ok(Arc::new(Simulated(self.0.clone(), place)))
+        Ok(Arc::new(Simulated(self.0.clone(), place, self.2.clone())))
     }
 }
 
@@ -217,8 +211,13 @@ impl StorageBackend for Simulated {
         let file = &mut state.files[self.1].content;
         if fails {
             file.fail_sync(&mut random);
-            // This kind of error is normally transient, but a failed sync must never be treated as transient.
-            return Err(io::Error::from(io::ErrorKind::StorageFull).into());
+            if state.faults.refuses_writes_after_sync {
+                state.faults.room = Some(0);
+            }
+            // An error of this kind would be corruption if a read reported it.
+            let kind =
+                if state.faults.is_full_at_sync { io::ErrorKind::StorageFull } else { io::ErrorKind::InvalidData };
+            return Err(io::Error::from(kind).into());
         }
         file.sync();
         Ok(())

@@ -3,9 +3,6 @@
 use super::simulated::Faults;
 use super::*;
 
-/// The bytes that opening and starting may write. Most of them overwrite free pages of the database.
-const START_BYTES: usize = 128 << 10;
-
 fn numbered(keys: u8, bytes: usize) -> Map {
     (0..keys).map(|key| (key, vec![key; bytes])).collect()
 }
@@ -78,8 +75,12 @@ fn damage_to_the_commits_of_a_start_never_hides_the_saves_after_it() {
         for at in groups.map(|group| group[0]) {
             let mut damaged = image.clone();
             damaged[at] ^= 1;
-            match found::<Changes>(&medium.with(FILE, damaged)) {
-                Ok((_, found)) => assert_eq!(found, Some(numbered(5, 1)), "start {starts}, byte {at}"),
+            let damaged = medium.with(FILE, damaged);
+            match found::<Changes>(&damaged) {
+                Ok((_, value)) => {
+                    assert_eq!(value, Some(numbered(5, 1)), "start {starts}, byte {at}");
+                    assert_eq!(found::<Changes>(&damaged).expect("it opens again").1, value);
+                }
                 Err(Fault::Torn { .. }) => refused += 1,
                 Err(other) => panic!("start {starts}, byte {at}: {other}"),
             }
