@@ -44,4 +44,6 @@ mod on_disk;
 mod orchestrated;
 mod ordinary;
 mod sessions;
+#[cfg(unix)]
+mod space;
 mod upgrades;

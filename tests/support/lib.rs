@@ -5,4 +5,6 @@ pub mod earlier;
 pub mod od;
 pub mod ports;
 pub mod secrets;
+#[cfg(unix)]
+pub mod space;
 pub mod wait;

@@ -36,6 +36,7 @@ mod requests;
 mod restarts;
 mod restores;
 mod script;
+mod space;
 mod store;
 mod tls;
 mod transactions;
