@@ -32,12 +32,16 @@ impl Body {
 
     /// Returns the medium, once it has all writes.
     fn flushed(&self) -> io::Result<&Medium> {
-        let mut writes = std::mem::take(&mut *lock(&self.held)).into_iter().peekable();
-        while let Some((start, mut bytes)) = writes.next() {
-            while let Some((_, more)) = writes.next_if(|(next, _)| next - start == bytes.len() as u64) {
-                bytes.extend_from_slice(&more);
+        let mut held = lock(&self.held);
+        while let Some((start, mut bytes)) = held.pop_first() {
+            while let Some(next) = held.first_entry().filter(|next| next.key() - start == bytes.len() as u64) {
+                bytes.extend_from_slice(&next.remove());
             }
-            self.medium.write(start, &bytes)?;
+            if let Err(error) = self.medium.write(start, &bytes) {
+                // redb counts these writes as done, and continues after a write that only freed its cache has failed.
+                held.insert(start, bytes);
+                return Err(error.into());
+            }
         }
         Ok(&self.medium)
     }
@@ -85,9 +89,24 @@ fn behind_head(offset: u64) -> io::Result<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::runtime::store::disk::tests::simulated::{Faults, Simulated};
     use proptest::{collection::vec, prelude::*};
     use redb::backends::InMemoryBackend;
     use std::sync::Arc;
+
+    #[test]
+    fn held_writes_outlast_a_full_disk() {
+        let medium = Simulated::holding(vec![0; head::LENGTH as usize + 5]);
+        let body = Body::new(Arc::new(medium.clone()));
+        for offset in [0, 1, 3] {
+            body.write(offset, &[7]).unwrap();
+        }
+        medium.fail(Faults { room: Some(0), ..Faults::default() });
+        assert!(body.write(4, &vec![8; MAX_BYTES.get() + 1]).is_err());
+        medium.fail(Faults::default());
+        body.sync_data().unwrap();
+        assert_eq!(medium.content()[head::LENGTH as usize..], [7, 7, 0, 7, 0]);
+    }
 
     proptest! {
         #[test]
