@@ -18,7 +18,7 @@ use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::storage::recorded_digest::{RecordedDigest, ReplayDiffers};
 use crate::runtime::replica::storage::state_file::Medium;
 use crate::runtime::replica::storage::{DIGEST, INITIAL, RECORD, STATE};
-use crate::runtime::replica::values::encoding::{self, Unencodable};
+use crate::runtime::replica::values::encoding::{Undecodable, Unencodable};
 use crate::runtime::replica::values::numbering::NUMBERING;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::tagged::Tagged;
@@ -29,7 +29,6 @@ use crate::runtime::replica::versions::program::{
 use crate::runtime::store::disk::{self, Changes};
 use crate::runtime::store::{Disk, Store};
 use std::any::type_name;
-use std::fmt::Display;
 use std::path::Path;
 
 /// Describes the program, before its machine is loaded. `recorded` is the program of the last start.
@@ -266,13 +265,11 @@ impl<'s, A: Application> Start<'s, A> {
         // A follower may need any of these commands, even those that this machine has applied.
         for command in if has_changed { log() } else { Vec::new() } {
             if command.tag.version == version {
-                reader.check_command(command.tag, &command.bytes).map_err(|error| unreadable(version, &error))?;
+                reader.check_command(command.tag, &command.bytes).map_err(|error| unreadable(version, &*error))?;
             }
         }
         self.load_machine(&reader, has_changed).map_err(|error| match error {
-            Error::Machine(error) if has_changed && error.to_string().contains(encoding::UNDECODABLE) => {
-                unreadable(version, &error)
-            }
+            Error::Machine(error) if has_changed && error.is::<Undecodable>() => unreadable(version, &*error),
             error => error,
         })
     }
@@ -350,12 +347,11 @@ impl<'s, A: Application> Start<'s, A> {
 }
 
 /// Returns the refusal of a program whose changed types cannot read the data of this version.
-fn unreadable(version: u32, cause: &dyn Display) -> Error {
-    let cause = cause.to_string();
-    match cause.split_once(encoding::UNDECODABLE) {
-        Some((cause, _)) => {
-            Error::Invalid(format!("the types of version {version} have changed: {cause}; {}", convert(version)))
+fn unreadable(version: u32, error: &(dyn std::error::Error + 'static)) -> Error {
+    Error::Invalid(match error.downcast_ref() {
+        Some(Undecodable(cause)) => {
+            format!("the types of version {version} have changed: {cause}; {}", convert(version))
         }
-        None => Error::Invalid(cause),
-    }
+        None => error.to_string(),
+    })
 }

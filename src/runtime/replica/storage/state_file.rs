@@ -8,7 +8,7 @@ use crate::runtime::env::fs::{self, File, Mode};
 use crate::runtime::env::invariant;
 use crate::runtime::migrate;
 use crate::runtime::replica::error::MachineError;
-use crate::runtime::replica::values::encoding::{Blob, OwnedChunks};
+use crate::runtime::replica::values::encoding::{Blob, OwnedChunks, Undecodable};
 use crate::runtime::replica::values::numbering::Numbering;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::store::disk::{Draft, create_file, replace_file, sync_parent};
@@ -221,7 +221,11 @@ impl Medium {
 
     /// Adds the file's name to an error.
     pub fn named(&self, error: MachineError) -> MachineError {
-        format!("{}: {error}", self.0.display()).into()
+        let file = self.0.display();
+        match error.downcast_ref() {
+            Some(Undecodable(cause)) => Undecodable(format!("{file}: {cause}")).into(),
+            None => format!("{file}: {error}").into(),
+        }
     }
 }
 

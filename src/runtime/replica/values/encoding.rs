@@ -20,9 +20,6 @@ use std::{fmt, iter};
 /// The bytes that a command is assumed to take besides its encoding.
 const OVERHEAD: u64 = 128;
 
-/// The end of the error for a value that cannot be decoded. A start replaces it with a more exact remedy.
-pub(crate) const UNDECODABLE: &str = "; run a version of the program that knows all replicated data";
-
 /// In a stream, each part follows its length in four bytes. A part that is too long for those follows these bytes, and
 /// its length in eight. No encoded value begins with the fifth, so a part of exactly `u32::MAX` bytes that Synod 0.1.1
 /// has stored is still read, and that release fails to decode a longer one.
@@ -86,11 +83,20 @@ pub(crate) fn encode<T: Serialize + DeserializeOwned>(value: &T, encoding: Encod
 }
 
 pub(crate) fn decode<T: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<T, MachineError> {
-    codec::decode(bytes).map_err(|cause| {
-        let name = type_name::<T>();
-        format!("cannot decode a {name} ({cause}){UNDECODABLE}").into()
-    })
+    codec::decode(bytes).map_err(|cause| Undecodable(format!("cannot decode a {} ({cause})", type_name::<T>())).into())
 }
+
+/// The error of a value that this program's types cannot read, with its cause. A start knows a more exact remedy.
+#[derive(Debug)]
+pub(crate) struct Undecodable(pub String);
+
+impl fmt::Display for Undecodable {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}; run a version of the program that knows all replicated data", self.0)
+    }
+}
+
+impl std::error::Error for Undecodable {}
 
 /// The error of a snapshot that could not be read back. The machine is intact.
 #[derive(Debug)]
