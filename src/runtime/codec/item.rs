@@ -89,6 +89,7 @@ impl<'d> Item<'d> {
     }
 
     /// Like [`fingerprint`](Self::fingerprint), but the order counts in arrays of a definite length.
+    #[cfg(feature = "simulation")]
     pub fn fingerprint_with_tuples(self) -> Result<u64, Error> {
         Walk::new(self, true, &mut |_, _| {}).item(Place::default())
     }

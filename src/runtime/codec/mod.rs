@@ -25,6 +25,7 @@ mod item;
 mod large;
 mod new_fields;
 mod new_variants;
+#[cfg(feature = "simulation")]
 mod order;
 mod ser;
 mod shape;

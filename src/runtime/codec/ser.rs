@@ -84,6 +84,7 @@ impl<'s> Writer<'s> {
     }
 
     /// Gives sequences and maps an indefinite length, and only them. No tuple is written as a byte array.
+    #[cfg(feature = "simulation")]
     pub fn marking_collections(self) -> Self {
         Writer { marks_collections: true, ..self }
     }

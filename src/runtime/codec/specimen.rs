@@ -1,10 +1,7 @@
 //! The expensive questions about a state, which take several decodings. A healthy replica that serves asks none.
 
-use super::input::Input;
-use super::ser::Writer;
-use super::{Digest, Encoding, Error, canonical, de, decode, order};
+use super::{Digest, Encoding, Error, canonical, decode};
 use crate::merkle;
-use crate::runtime::env::stack::StackLimit;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::borrow::Borrow;
 
@@ -16,7 +13,8 @@ const COPIED_BYTES: usize = 64 << 20;
 
 /// A state without its type.
 pub(crate) trait Specimen {
-    /// Returns a hash of the order in the collections [where it counts](order). Only the simulation asks that.
+    /// Returns a hash of the order in the collections [where it counts](super::order).
+    #[cfg(feature = "simulation")]
     fn order(&self) -> Result<u64, Error>;
 
     /// Returns whether decoded copies of the state match its [`Digest`]. They do not if, for example, it writes a hash
@@ -60,7 +58,11 @@ struct Typed<'s, T> {
 }
 
 impl<T: Serialize + DeserializeOwned> Specimen for Typed<'_, T> {
+    #[cfg(feature = "simulation")]
     fn order(&self) -> Result<u64, Error> {
+        use super::{de, input::Input, order, ser::Writer};
+        use crate::runtime::env::stack::StackLimit;
+
         let marked = |value: &T| Ok(Writer::new(Vec::new(), None).for_reading().marking_collections().write(value)?.0);
         let recode = |bytes: &[u8]| marked(&(self.restore)(de::read(Input::new(bytes), StackLimit::for_reading())?.0));
         order::digest(&marked((*self.snapshot).borrow())?, &recode)
