@@ -76,7 +76,8 @@
 //! - A new node has an address that another cluster of the same name still lists. It stops, as if it were wiped. Give
 //!   each cluster its own name.
 //! - A founder without `replace_if_wiped` is wiped during the founding. Other founders may wait for it permanently.
-//!   Replace those too, or found the cluster again.
+//!   Those that meet its new storage derive another ID for the cluster, so that they and the rest refuse each other's
+//!   sessions and Dynamo contexts. Replace those too, or found the cluster again.
 //! - An address in MapReduce is edited to that of a new node in another cluster of the same name. That node replaces
 //!   the peer. Give each cluster its own name.
 //! - A later member runs on an empty directory while a member that has never met it admits it. That member records the

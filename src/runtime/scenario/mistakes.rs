@@ -217,6 +217,8 @@ impl<S: Service> Target<S> {
         let is_alone = cluster.service.founders() == 1 && self.id == 0 || S::ADDRESSES.is_some();
         // So would founders that all make the same mistake. The first one keeps its options to prevent that.
         let is_witness = self.id == 0;
+        // Once the founding is complete, a majority with empty logs can go on without that witness.
+        let is_shared = (0..cluster.size()).any(|id| cluster.member(id, |it| it.mistake.as_ref() == Some(mistake)));
         match mistake {
             Mistake::DamagedBackup => true,
             // A release with another version may encode the same state differently.
@@ -229,7 +231,7 @@ impl<S: Service> Target<S> {
                     matches!(mistake, Mistake::ClusterName | Mistake::Application | Mistake::SharedSetting);
                 is_checked && self.id >= cluster.service.founders()
             }
-            _ => !is_alone && !is_witness,
+            _ => !is_alone && !is_witness && !is_shared,
         }
     }
 
