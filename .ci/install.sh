@@ -41,13 +41,7 @@ with_target() { # with_target TARGET COMMAND…
 with_llvm_tools() { # with_llvm_tools COMMAND…
     local root
     root=$(dirname "$(rustc --print target-libdir)")
-    if [ ! -x "$root/bin/llvm-cov" ]; then
-        if [ -n "$conda" ]; then
-            root=$(conda_environment "llvm-tools=$(rustc -vV | sed -n 's/^LLVM version: \([0-9]*\).*/\1/p')") || return
-        else
-            rustup component add llvm-tools || return
-        fi
-    fi
+    [ -x "$root/bin/llvm-cov" ] || rustup component add llvm-tools || return
     PATH=$root/bin:$PATH "$@"
 }
 
