@@ -38,6 +38,8 @@ pub(super) struct Cluster<S: Service> {
     pub was_initialized: AtomicBool,
     /// Whether a member has been admitted, as far as the operator has seen.
     pub was_founded: AtomicBool,
+    /// Whether its founders have had [several IDs](Self::has_several_ids) for it, as far as the operator has seen.
+    pub was_split: AtomicBool,
     /// Whether the workload has ended.
     is_quiet: AtomicBool,
     /// Each running client has a receiver.
@@ -70,6 +72,7 @@ impl<S: Service> Cluster<S> {
             control: run.start(OPERATOR),
             was_initialized: false.into(),
             was_founded: false.into(),
+            was_split: false.into(),
             is_quiet: false.into(),
             clients: watch::Sender::new(()),
             steps: watch::Sender::new(()),

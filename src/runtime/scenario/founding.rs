@@ -6,6 +6,7 @@ use crate::runtime::env::fs;
 use crate::runtime::host::{PERMIT, Record, Stage};
 use crate::runtime::init;
 use crate::runtime::node::hosting::blocking;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -40,6 +41,16 @@ impl<S: Service> Cluster<S> {
         if self.read_record(id).is_some_and(|record| record.stage > Stage::Waiting) {
             self.was_founded.store(true, Relaxed);
         }
+        self.was_split.store(self.has_several_ids(), Relaxed);
+    }
+
+    /// Returns whether the loss of a volume has led the founders to derive different IDs for the cluster. They then
+    /// refuse each other's sessions, which the host's page lists as a limit.
+    pub(super) fn has_several_ids(&self) -> bool {
+        let founders = 0..self.service.founders();
+        let has_lost_volume = founders.clone().any(|id| self.member(id, |member| member.losses > 0));
+        let ids = BTreeSet::from_iter(founders.filter_map(|id| self.read_record(id)?.cluster));
+        self.was_split.load(Relaxed) || has_lost_volume && ids.len() > 1 && !self.service.is_orchestrated()
     }
 
     fn can_invite(&self, id: usize) -> bool {

@@ -67,7 +67,7 @@ impl Cluster<Replicas> {
         let is_applied =
             is_unapplied || result.as_ref().is_some_and(|result| self.on_result(id, number, result.as_ref()));
         match result {
-            Some(Err(Error::SessionExpired)) if is_first_attempt && keeps_all_sessions() => {
+            Some(Err(Error::SessionExpired)) if is_first_attempt && keeps_all_sessions() && !self.has_several_ids() => {
                 return self.run.fail("a first attempt has an unknown outcome: its session has expired".into());
             }
             Some(Err(Error::SessionExpired)) => return,
