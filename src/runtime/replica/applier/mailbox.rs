@@ -29,8 +29,8 @@ pub(super) struct Mailbox<O> {
     pub deferred: VecDeque<Work<O>>,
     driver: UnboundedSender<Input<O>>,
     pub shared: Arc<Shared>,
-    /// The time without an item after which the receiver switches to another peer that offers its state. It doubles
-    /// each time, since all machines may be equally slow.
+    /// The time without an item after which the receiver switches to another peer that offers its state, or leads. It
+    /// doubles each time, since all machines may be equally slow.
     pub switch_timeout: Duration,
 }
 

@@ -25,20 +25,26 @@ pub(super) struct Receiver {
     peeked: Option<Item>,
     /// The next item.
     cursor: Cursor,
-    /// The longest wait for an item.
-    limit: Duration,
+    /// The longest wait for an item, or `None` for the state that a leader has offered.
+    limit: Option<Duration>,
     /// The peer's incarnation before the first request.
     incarnation: Option<u64>,
 }
 
 impl Receiver {
     pub fn new(peer: Id, limit: Duration) -> Self {
-        Receiver { peer, peeked: None, limit, incarnation: None, cursor: Cursor { transfer: env::random(), item: 0 } }
+        Receiver { limit: Some(limit), ..Self::from_leader(peer) }
+    }
+
+    pub fn from_leader(peer: Id) -> Self {
+        let cursor = Cursor { transfer: env::random(), item: 0 };
+        Receiver { peer, peeked: None, limit: None, incarnation: None, cursor }
     }
 
     /// Blocks until the next item arrives. Returns `None` if the transfer is given up, or the replica stops.
     ///
-    /// A peer may take up to the limit for an item, as long as it is connected and no other peer offers its state.
+    /// A peer may take up to the limit for an item, as long as it is connected and no other peer offers its state. A
+    /// leader has no limit, as long as no other leader is known.
     pub fn next<O>(&mut self, mailbox: &mut Mailbox<O>) -> Option<Item> {
         if let Some(item) = self.peeked.take() {
             return Some(item);
@@ -69,10 +75,17 @@ impl Receiver {
                     return None;
                 }
                 Ok(work) => mailbox.defer(work),
+                // The new leader may send entries instead of an offer, and this machine would never apply them.
+                Err(RecvTimeoutError::Timeout)
+                    if self.is_deposed(mailbox) && start.elapsed() > mailbox.switch_timeout =>
+                {
+                    mailbox.switch_timeout *= 2;
+                    return None;
+                }
                 Err(RecvTimeoutError::Timeout) => {
-                    if start.elapsed()
-                        >= if mailbox.shared.reachable().contains(self.peer) { self.limit } else { TIMEOUT.get() }
-                    {
+                    let is_reachable = mailbox.shared.reachable().contains(self.peer);
+                    let limit = if is_reachable { self.limit } else { Some(TIMEOUT.get()) };
+                    if limit.is_some_and(|limit| start.elapsed() >= limit) {
                         return None;
                     }
                     self.request(mailbox);
@@ -94,6 +107,10 @@ impl Receiver {
     pub fn cancel<O>(mut self, mailbox: &Mailbox<O>) {
         self.cursor.item = Cursor::CANCEL;
         self.request(mailbox);
+    }
+
+    fn is_deposed<O>(&self, mailbox: &Mailbox<O>) -> bool {
+        self.limit.is_none() && mailbox.shared.view.borrow().leader.is_some_and(|leader| leader != self.peer)
     }
 
     fn current_incarnation<O>(&self, mailbox: &Mailbox<O>) -> Option<u64> {

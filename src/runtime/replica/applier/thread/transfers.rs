@@ -19,7 +19,6 @@ use crate::runtime::replica::values::tag::Tag;
 use stateright::actor::Id;
 use std::iter;
 use std::sync::atomic::Ordering::Relaxed;
-use std::time::Duration;
 
 /// The copy of a journal that has diverged.
 const EVIDENCE: &str = "replica.diverged";
@@ -79,7 +78,7 @@ impl<A: Application> Thread<A> {
     /// engine's retransmission leads here again.
     pub(super) fn on_behind(&mut self, peer: Id, index: u64) -> Result<(), MachineError> {
         if self.applied < index {
-            self.catch_up(Receiver::new(peer, Duration::MAX))?;
+            self.catch_up(Receiver::from_leader(peer))?;
         }
         self.flush()
     }
