@@ -1,6 +1,6 @@
 //! Releases whose types read the old data, and so need no conversions.
 
-use super::Release::{Converted, Declared, Held, Old, Undeclared};
+use super::Release::{Converted, Declared, Held, HeldUnchanged, Old, Undeclared};
 use super::{Cluster, Pod, assert_refused, new};
 use std::time::Duration;
 use synod::runtime::Encoding;
@@ -113,6 +113,20 @@ async fn a_new_cluster_begins_with_a_held_version() {
     let cluster = Cluster::start([Held; 3]).await;
     cluster.pods[0].propose(urgent("a")).await.unwrap();
     cluster.assert_state(1, "a").await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_version_stays_held_after_the_only_older_founder_has_left() {
+    let mut cluster = Cluster::start([Old, HeldUnchanged, HeldUnchanged]).await;
+    cluster.pods[0].submit("a").await.unwrap();
+    let Pod::Old(replica) = &cluster.pods[1] else { unreachable!("it has the old types") };
+    replica.remove(0).await.unwrap();
+    cluster.restart(2, HeldUnchanged).await;
+    sleep(Duration::from_secs(30)).await;
+    assert_eq!(cluster.pods[1].status().version, 0);
+
+    cluster.restart(2, Old).await;
+    assert_eq!(cluster.pods[2].names().await, "a");
 }
 
 #[tokio::test(start_paused = true)]

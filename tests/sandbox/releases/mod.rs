@@ -123,6 +123,8 @@ enum Release {
     Undeclared,
     Declared,
     Held,
+    /// Like `Held`, with the old types, so that it can found a cluster together with `Old`.
+    HeldUnchanged,
     Converted,
     /// Version 2, with the types of `Converted`.
     Later,
@@ -161,6 +163,10 @@ impl Pod {
             Release::Undeclared => new(options).await,
             Release::Declared => new(options.upgrade(Upgrade::to(1))).await,
             Release::Held => new(options.upgrade(Upgrade::to(1).hold_until_confirmed())).await,
+            Release::HeldUnchanged => {
+                let options = options.upgrade(Upgrade::to(1).hold_until_confirmed());
+                Replicated::open(old::Queue::default(), options).await.map(Pod::Old)
+            }
             Release::Converted => names(options.upgrade(conversion())).await,
             Release::Later => names(options.upgrade(conversion()).upgrade(Upgrade::to(2))).await,
             Release::Pruned => names(options.upgrade(Upgrade::to(2))).await,

@@ -65,6 +65,13 @@ impl Deployment {
         has_changed |= program.learn_format_in_effect(peers.values());
         let is_active = program.common_version == version;
         let is_deployed = others().all(|peer| peer.is_some_and(|peer| peer.version() == version));
+        // An older founder may leave, but the data of its version stays, and so does the need for a confirmation.
+        if let Some(oldest) = peers.values().map(Program::version).min()
+            && members.get(FOUNDING_VERSION).is_some_and(|founding: u32| oldest < founding)
+        {
+            members.set(FOUNDING_VERSION, oldest);
+            members.notify();
+        }
         let is_held = shared.upgrades.is_held()
             && self.confirmed != Some(version)
             && members.get(FOUNDING_VERSION) != Some(version);

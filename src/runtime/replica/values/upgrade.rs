@@ -130,7 +130,7 @@ impl Upgrade {
     /// Holds this version back until an operator calls [`confirm_version`](super::Replica::confirm_version), even if
     /// all members run it. Until then they can be rolled back, and the journal of a machine in memory keeps growing.
     ///
-    /// A cluster that is founded with this program has nothing to return to, and begins with its version.
+    /// A cluster whose founders all run this program has nothing to return to, and begins with its version.
     pub fn hold_until_confirmed(self) -> Self {
         Upgrade { is_held: true, ..self }
     }

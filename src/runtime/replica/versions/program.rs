@@ -24,7 +24,8 @@ pub(crate) const REPORTED: &str = "reported_version";
 /// The field that is `true` on a later member until its machine has a state of the cluster.
 pub(crate) const AWAITS_STATE: &str = "awaits_state";
 
-/// The field with the version of the program with which this replica has founded an empty cluster.
+/// The field with the version of the program with which this replica has founded an empty cluster, or the lowest
+/// one that a peer has run since.
 pub(crate) const FOUNDING_VERSION: &str = "founding_version";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
