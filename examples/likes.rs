@@ -16,7 +16,17 @@ async fn main() -> Result<(), Box<dyn Error>> {
         let likes = Replica::open(GCounter::default(), config(0), path("likes")).await?;
         Ok((likes, Replica::open(OrSet::<String>::default(), config(3), path("tags")).await?))
     };
-    // Each server accepts edits while the other two are down.
+    // A new server must be admitted once, by server 0 or another member.
+    let servers = [start(0).await?, start(1).await?, start(2).await?];
+    for (likes, tags) in &servers {
+        likes.ready().await?;
+        tags.ready().await?;
+    }
+    for (likes, tags) in servers {
+        likes.shutdown().await?;
+        tags.shutdown().await?;
+    }
+    // From then on, each server accepts edits while the other two are down.
     for (id, edit) in
         [Edit::Add("cats".into()), Edit::Remove("cats".into()), Edit::Add("tea".into())].into_iter().enumerate()
     {
