@@ -191,8 +191,8 @@ impl Options {
     /// the trial of an [`Upgrade`], a difference stops no replica, and is reported only if snapshots are not converted.
     ///
     /// Serde does not say whether an order matters. To stop a replica whose queue has another order, hash the queue in
-    /// [`state_digest`](super::MemoryStateMachine::state_digest). [`check_machine`](super::check_machine) and the
-    /// simulation find such a fault without that.
+    /// [`state_digest`](super::MemoryStateMachine::state_digest). `check_machine` and the simulation find such a fault
+    /// without that.
     ///
     /// # Which replica stops
     ///
