@@ -1,6 +1,7 @@
 //! What hosts say about themselves when they connect, and which nodes they reject as foreign.
 
 use super::Members;
+use super::admission::Admission;
 use super::decisions::{Credentials, FOREIGN};
 use super::features::Announcement;
 use super::founding::Standing;
@@ -178,10 +179,17 @@ impl Introductions for Members {
         let synod = self.announcement();
         let founding = self.standing();
         let may_found = self.may_found();
+        let is_saved = self.is_admitted();
         let record = self.record();
+        let mut credentials = record.credentials(self.id(), peer.into(), may_found);
+        // After a crash, this node would found again with another ID, and its peers would keep the first one.
+        if self.has_no_founders && record.stage == Stage::Admitted && record.seen.is_empty() && !is_saved {
+            credentials.admission = Admission::Joining;
+            credentials.cluster = None;
+        }
         let introduction = Introduction {
             algorithm: self.owner.algorithm.clone(),
-            credentials: record.credentials(self.id(), peer.into(), may_found),
+            credentials,
             generation: record.generation,
             receiver_generation: record.generations.get(&peer.into()).copied().filter(|_| !self.is_static),
             encoding: record.encoding,

@@ -4,7 +4,7 @@ use super::*;
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
 use crate::runtime::store::Owner;
-use crate::runtime::transport::tcp::{PeerRegistry, StoreNumber};
+use crate::runtime::transport::tcp::{Introductions, PeerRegistry, StoreNumber};
 use stateright::actor::Id;
 use std::path::Path;
 use std::{fs, io};
@@ -63,6 +63,23 @@ fn peer_storage_ids_survive_a_restart() {
     assert!(open().meet(peer, first));
     assert!(!open().meet(peer, second) && open().meet(peer, first));
     assert_eq!(open().store_of(peer), Some(first));
+}
+
+#[test]
+fn a_cluster_without_founders_is_announced_only_once_its_id_is_durable() {
+    let directory = tempfile::tempdir().unwrap();
+    let owner = Owner { cluster: "test".into(), node: Id::from(1), algorithm: "test".into() };
+    let record = Record::new(Stage::Waiting, 0, &addresses(&[1, 2]), Changes::default());
+    let mut members = Members::with(&directory.path().join(FILE), owner, record, None);
+    members.has_no_founders = true;
+    members.record().try_found(|| 7);
+    let announced = || {
+        let credentials: decisions::Credentials = serde_json::from_slice(&members.introduce(Id::from(0))).unwrap();
+        (credentials.admission, credentials.cluster)
+    };
+    assert_eq!(announced(), (Admission::Joining, None));
+    members.save().unwrap();
+    assert_eq!(announced(), (Admission::Member, Some(7)));
 }
 
 #[test]
