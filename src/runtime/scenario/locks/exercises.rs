@@ -46,10 +46,17 @@ impl Target<Holders> {
         // The responses to its last renewals are then late.
         let slowness = self.pick(&[Impairment::SlowDisk, Impairment::SlowDisk, Impairment::SlowLink]);
         let end = Instant::now() + self.duration;
-        self.impair(slowness, "while it holds a lock".into(), holder.keep_until(end)).await;
+        let machine = self.machine();
+        let mut delay = Duration::ZERO;
+        let hold = async {
+            delay = cluster.run.world.faults(machine, |faults| faults.network_delay);
+            holder.keep_until(end).await;
+        };
+        self.impair(slowness, "while it holds a lock".into(), hold).await;
         let was_leader = self.handle().is_some_and(|locks| Holders::is_leader(&locks));
         let has_other_leader = cluster.leader().is_some() && !was_leader && holder.is_held();
-        let limit = LEASE + COMMITS + if has_other_leader { Duration::ZERO } else { ELECTION };
+        // A renewal that is still on the slow link when the holder fails starts a new lease.
+        let limit = delay + LEASE + COMMITS + if has_other_leader { Duration::ZERO } else { ELECTION };
         let waiter = self.pick(others);
         let waiter = self.on(waiter);
         let take_over = async {
