@@ -134,7 +134,12 @@ impl<K: Data, V: Data> Mergeable for LastWriter<K, V> {
     }
 
     fn from_parts(parts: &[Self::Part]) -> Self {
-        LastWriter(parts.iter().flatten().cloned().collect())
+        let mut map = LastWriter::default();
+        // Stored keys can have become equal, such as two orders of one wrapped map.
+        for (key, write) in parts.iter().flatten() {
+            map.write(key, write);
+        }
+        map
     }
 }
 

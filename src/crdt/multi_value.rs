@@ -154,7 +154,12 @@ impl<K: Data, V: Data> Mergeable for MultiValue<K, V> {
     }
 
     fn from_parts(parts: &[Self::Part]) -> Self {
-        MultiValue(parts.iter().flatten().cloned().collect())
+        let mut map = SharedMap::<K, Siblings<V>>::default();
+        // Stored keys can have become equal, such as two orders of one wrapped map.
+        for (key, siblings) in parts.iter().flatten() {
+            map.entry(key.clone()).or_default().extend(siblings.iter().cloned());
+        }
+        MultiValue(map)
     }
 }
 
