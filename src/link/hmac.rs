@@ -10,8 +10,8 @@ use stateright::actor::Id;
 
 /// The pairwise keys of one process: one for each process, including itself.
 ///
-/// Equal messages must serialize to equal bytes, except for the order within a `HashSet` or `HashMap`. The exception
-/// also covers their wrappers, such as stateright's `HashableHashSet` and `HashableHashMap`.
+/// Equal messages must serialize to equal bytes, except for the order within a map or a `HashSet`. The exception
+/// also covers its wrappers, such as stateright's `HashableHashSet`. A code does not protect those orders.
 ///
 /// ```
 /// use synod::link::hmac::SharedKeys;

@@ -1,10 +1,12 @@
-//! The canonical encoding that is signed: postcard, with the entries of hash sets and hash maps sorted.
+//! The canonical encoding that is signed: postcard, with the entries of hash sets and of all maps sorted.
 //!
-//! A verifier re-encodes the decoded value, and each hash container iterates in a different order. All other values
-//! keep their postcard encoding, so that signatures from earlier releases stay valid.
+//! A verifier re-encodes the decoded value, and each hash container iterates in a different order. All other values,
+//! and maps that are [in order](super::map_order), keep their postcard encoding, so that signatures from earlier
+//! releases stay valid.
 
 use super::is_hash_container;
-use serde::ser::{self, Serialize, Serializer};
+use super::map_order::sort_key;
+use serde::ser::{self, Serialize, SerializeMap, Serializer};
 
 type Error = postcard::SerializerError<!, !>;
 
@@ -19,7 +21,7 @@ pub(crate) fn verify(value: &impl Serialize, is_valid: impl Fn(&[u8]) -> bool) -
     is_valid(&sorted) || postcard::to_vec(value).is_ok_and(|unsorted| unsorted != sorted && is_valid(&unsorted))
 }
 
-fn bytes_of(value: &impl Serialize) -> Result<Vec<u8>, Error> {
+fn bytes_of<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, Error> {
     let mut writer = Writer(Vec::new());
     value.serialize(&mut writer)?;
     Ok(writer.0)
@@ -55,14 +57,14 @@ macro_rules! primitives {
     )*};
 }
 
-impl Serializer for &mut Writer {
+impl<'w> Serializer for &'w mut Writer {
     type Ok = ();
     type Error = Error;
     type SerializeSeq = Self;
     type SerializeTuple = Self;
     type SerializeTupleStruct = Self;
     type SerializeTupleVariant = Self;
-    type SerializeMap = Self;
+    type SerializeMap = Map<'w>;
     type SerializeStruct = Self;
     type SerializeStructVariant = Self;
 
@@ -85,7 +87,12 @@ impl Serializer for &mut Writer {
     }
 
     fn collect_map<K: Serialize, V: Serialize, I: IntoIterator<Item = (K, V)>>(self, entries: I) -> Result<(), Error> {
-        self.collect(entries)
+        if is_hash_container::<I>() {
+            return self.collect(entries);
+        }
+        let mut map = self.serialize_map(None)?;
+        entries.into_iter().try_for_each(|(key, value)| map.serialize_entry(&key, &value))?;
+        map.end()
     }
 
     fn serialize_u8(self, byte: u8) -> Result<(), Error> {
@@ -136,8 +143,8 @@ impl Serializer for &mut Writer {
         self.put(length.ok_or(Error::SeqLengthUnknown)?)
     }
 
-    fn serialize_map(self, length: Option<usize>) -> Result<Self, Error> {
-        self.serialize_seq(length)
+    fn serialize_map(self, _: Option<usize>) -> Result<Map<'w>, Error> {
+        Ok(Map { writer: self, entries: Vec::new() })
     }
 
     fn serialize_tuple(self, _: usize) -> Result<Self, Error> {
@@ -184,9 +191,37 @@ compounds! {
     SerializeTuple { serialize_element() }
     SerializeTupleStruct { serialize_field() }
     SerializeTupleVariant { serialize_field() }
-    SerializeMap { serialize_key(), serialize_value() }
     SerializeStruct { serialize_field(&str) }
     SerializeStructVariant { serialize_field(&str) }
+}
+
+struct Map<'w> {
+    writer: &'w mut Writer,
+    /// The sort key and the bytes of each entry.
+    entries: Vec<(Vec<u8>, Vec<u8>)>,
+}
+
+impl SerializeMap for Map<'_> {
+    type Ok = ();
+    type Error = Error;
+
+    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), Error> {
+        self.entries.push((sort_key(key), bytes_of(key)?));
+        Ok(())
+    }
+
+    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Error> {
+        let (_, entry) = self.entries.last_mut().expect("a value follows its key");
+        entry.extend(bytes_of(value)?);
+        Ok(())
+    }
+
+    fn end(mut self) -> Result<(), Error> {
+        self.entries.sort_unstable();
+        self.writer.put(self.entries.len())?;
+        self.writer.0.extend(self.entries.into_iter().flat_map(|(_, entry)| entry));
+        Ok(())
+    }
 }
 
 #[cfg(test)]
@@ -236,6 +271,18 @@ mod tests {
         };
         assert_eq!(encode(&value(50)), encode(&value(50)));
         assert_ne!(encode(&value(50)), encode(&value(51)));
+    }
+
+    #[test]
+    fn a_map_of_any_type_is_sorted() {
+        struct Converted(Vec<i16>);
+        impl Serialize for Converted {
+            fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+                serializer.collect_map(self.0.iter().map(|key| (key, ())))
+            }
+        }
+        let sorted = postcard::to_vec(&BTreeMap::from([(-300_i16, ()), (1, ()), (200, ())])).unwrap();
+        assert_eq!(encode(&Converted(vec![200, -300, 1])), sorted);
     }
 
     #[test]

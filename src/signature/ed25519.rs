@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 /// The secret key of one process, and the public keys of all.
 ///
-/// Equal messages must serialize equally, except for the order within a `HashSet` or `HashMap`. Wrappers of these, such
-/// as stateright's `HashableHashSet` and `HashableHashMap`, are covered too.
+/// Equal messages must serialize equally, except for the order within a map or a `HashSet`. Wrappers of that, such as
+/// stateright's `HashableHashSet`, are covered too. A signature does not protect those orders.
 ///
 /// ```
 /// use synod::signature::{Ed25519, Signatures};

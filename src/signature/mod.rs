@@ -10,6 +10,8 @@ pub(crate) mod canonical;
 mod digest;
 #[cfg(feature = "nodes-tls")]
 mod ed25519;
+#[cfg(feature = "nodes")]
+pub(crate) mod map_order;
 
 pub use digest::{Digest, Digests};
 #[cfg(feature = "nodes-tls")]
@@ -18,7 +20,8 @@ pub use ed25519::Ed25519;
 pub use synod_core::signature::*;
 
 /// Serde's data model has no sets, but a container passes itself to `collect_seq` or `collect_map`, so its type is
-/// known. A test fails if a compiler names these types differently.
+/// known. A set that this misses counts as a list, and a map is sorted anyway, only in another stored form. A test
+/// fails if a compiler names these types differently.
 #[cfg(feature = "nodes")]
 pub(crate) fn is_hash_container<T>() -> bool {
     let path = std::any::type_name::<T>().split('<').next().unwrap_or_default();

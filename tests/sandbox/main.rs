@@ -14,6 +14,7 @@ mod handles;
 mod initial_states;
 mod layouts;
 mod locks;
+mod maps;
 mod new_variants;
 mod orchestrator;
 mod pbft_programs;

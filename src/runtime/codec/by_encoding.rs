@@ -1,9 +1,5 @@
 //! A wrapper that gives any serde type the order and the hash that algorithms require.
 
-use super::Error;
-use crate::runtime::env::stack::StackLimit;
-use minicbor::Decoder;
-use minicbor::data::Type;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::cmp::Ordering;
 use std::fmt;
@@ -11,7 +7,7 @@ use std::hash::{Hash, Hasher};
 use std::ops::Deref;
 use std::sync::Arc;
 
-/// The name of the newtype within which the canonical encoding [sorts flattened fields](sort_flattened).
+/// The name of the newtype within which the [earlier canonical form](super::earlier_canonical) sorts flattened fields.
 pub(super) const NAME: &str = "synod::ByEncoding";
 
 /// A value that is compared and hashed by its encoding. With it, CRDTs, Dynamo, PBFT and Spanner take serde types that
@@ -32,8 +28,11 @@ pub(super) const NAME: &str = "synod::ByEncoding";
 ///
 /// It is stored and sent exactly like `T`, and keeps a copy of the encoding in memory. Clones share both.
 ///
-/// Two values are equal if their CBOR is, apart from the order in a `HashMap`, a `HashSet` or flattened fields. So a
-/// NaN equals itself, and `0.0` differs from `-0.0`. The order is the same in every process, but is not that of `T`.
+/// Two values are equal if their CBOR is, apart from the order in any map, a `HashSet` or flattened fields. So a NaN
+/// equals itself, and `0.0` differs from `-0.0`. The order is the same in every process, but is not that of `T`.
+///
+/// A set with a serializer of its own counts as a list. Make it a `BTreeSet`: a handle refuses a value whose decoded
+/// copies differ, but the copies of a small hash set can be equal by chance.
 pub struct ByEncoding<T>(Arc<Encoded<T>>);
 
 struct Encoded<T> {
@@ -42,12 +41,10 @@ struct Encoded<T> {
     bytes: Box<[u8]>,
 }
 
-struct Marked<'v, T>(&'v T);
-
 impl<T: Serialize> ByEncoding<T> {
     /// Wraps a value, which encodes it.
     pub fn new(value: T) -> Self {
-        let bytes = super::canonical(&Marked(&value)).unwrap_or_default().into();
+        let bytes = super::canonical(&value).unwrap_or_default().into();
         ByEncoding(Arc::new(Encoded { value, bytes }))
     }
 }
@@ -118,15 +115,9 @@ impl<T> Hash for ByEncoding<T> {
     }
 }
 
-impl<T: Serialize> Serialize for Marked<'_, T> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_newtype_struct(NAME, self.0)
-    }
-}
-
 impl<T: Serialize> Serialize for ByEncoding<T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        Marked(&self.0.value).serialize(serializer)
+        serializer.serialize_newtype_struct(NAME, &self.0.value)
     }
 }
 
@@ -134,47 +125,4 @@ impl<'de, T: Serialize + Deserialize<'de>> Deserialize<'de> for ByEncoding<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         T::deserialize(deserializer).map(Self::new)
     }
-}
-
-/// Sorts the entries of each map of indefinite length in one item. serde writes a struct with flattened fields as such
-/// a map, and does not show whether they come from a `HashMap`.
-pub(super) fn sort_flattened(item: &[u8]) -> Result<Vec<u8>, Error> {
-    let mut sorted = Vec::with_capacity(item.len());
-    copy(&mut Decoder::new(item), &mut sorted, StackLimit::for_reading()).ok_or(Error::TooDeep)?;
-    Ok(sorted)
-}
-
-/// Copies one item. The writer has just produced it, so only its depth can be a problem.
-fn copy(from: &mut Decoder<'_>, to: &mut Vec<u8>, limit: StackLimit) -> Option<()> {
-    if limit.is_exceeded() {
-        return None;
-    }
-    let start = from.position();
-    let kind = from.datatype().ok()?;
-    let children = match kind {
-        Type::Array | Type::ArrayIndef => from.array().ok()?,
-        Type::Map | Type::MapIndef => from.map().ok()?.map(|entries| 2 * entries),
-        Type::Tag => from.tag().ok().map(|_| Some(1))?,
-        _ => from.skip().ok().map(|()| Some(0))?,
-    };
-    to.extend_from_slice(&from.input()[start..from.position()]);
-    if let Some(children) = children {
-        return (0..children).try_for_each(|_| copy(from, to, limit));
-    }
-    let mut entries = Vec::new();
-    while from.datatype().ok()? != Type::Break {
-        if kind == Type::MapIndef {
-            let mut entry = Vec::new();
-            copy(from, &mut entry, limit)?;
-            copy(from, &mut entry, limit)?;
-            entries.push(entry);
-        } else {
-            copy(from, to, limit)?;
-        }
-    }
-    entries.sort_unstable();
-    to.extend(entries.into_iter().flatten());
-    to.push(from.input()[from.position()]);
-    from.set_position(from.position() + 1);
-    Some(())
 }

@@ -46,7 +46,7 @@ pub(super) use specimen::{Fingerprint, Specimen, specimen};
 use super::env::stack::StackLimit;
 use defaults::Truncated;
 use input::Input;
-use ser::Writer;
+use ser::{Sorted, Writer};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::any::type_name;
@@ -270,9 +270,23 @@ fn recode<T: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<Vec<u8>, Erro
     Ok(Writer::new(Vec::with_capacity(bytes.len()), None).for_reading().write(&value)?.0)
 }
 
-/// Returns bytes that identify a value in every process: its CBOR, with the entries of hash containers sorted.
+/// Returns bytes that identify a value in every process: its CBOR, with the entries of maps and hash sets sorted.
 pub(super) fn canonical<T: Serialize>(value: &T) -> Result<Vec<u8>, Error> {
-    Ok(Writer::new(Vec::new(), None).for_reading().canonical().write(value)?.0)
+    Ok(Writer::new(Vec::new(), None).for_reading().sorting(Sorted::AllMaps).write(value)?.0)
+}
+
+/// Like [`canonical`], in the form that the PBFT clusters of Synod 0.1.1 have signed.
+pub(super) fn earlier_canonical<T: Serialize>(value: &T) -> Result<Vec<u8>, Error> {
+    Ok(Writer::new(Vec::new(), None).for_reading().sorting(Sorted::HashContainers).write(value)?.0)
+}
+
+/// Fails if a decoded value and its own decoded copy have different [canonical] bytes, as peers then would.
+pub(super) fn check_stable<T: Serialize>(decoded: &T, copy: &T) -> Result<(), Error> {
+    if canonical(decoded)? == canonical(copy)? {
+        return Ok(());
+    }
+    let remedy = "if it has a hash set with a serializer of its own, use a BTreeSet";
+    Err(Error::new(&format_args!("its bytes change each time it is decoded and encoded again; {remedy}")))
 }
 
 /// Fields that are missing at the end get their `#[serde(default)]`.

@@ -1,11 +1,11 @@
 //! Serializes to CBOR.
 
-use super::by_encoding::{self, sort_flattened};
-use super::{BYTE_ARRAY, Error, SOME};
+use super::{BYTE_ARRAY, Error, SOME, by_encoding};
 use crate::copies;
 use crate::runtime::env::Tunable;
 use crate::runtime::env::stack::StackLimit;
 use crate::signature::is_hash_container;
+use crate::signature::map_order::sort_key;
 use minicbor::data::Tag;
 use serde::ser::{self, Serialize, SerializeMap, SerializeSeq};
 use std::convert::Infallible;
@@ -33,6 +33,17 @@ impl minicbor::encode::Write for Buffer {
 /// Gets the name of an enum, and the position and the name of its variant.
 type VariantObserver<'s> = &'s mut dyn FnMut(&'static str, u32, &str);
 
+/// The collections whose entries are sorted. Each kind includes the earlier ones.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Sorted {
+    Nothing,
+    /// They become arrays of their entries' encodings, which cannot be decoded again.
+    HashContainers,
+    /// Maps without a length. A struct with flattened fields is written as one.
+    FlattenedFields,
+    AllMaps,
+}
+
 pub(super) struct Writer<'s> {
     encoder: Encoder,
     sink: Option<&'s mut dyn FnMut(&[u8])>,
@@ -44,10 +55,8 @@ pub(super) struct Writer<'s> {
     held_length: Option<Option<usize>>,
     held: Vec<u8>,
     varying: Option<Range<usize>>,
-    /// Whether the canonical encoding is within a [`ByEncoding`](super::ByEncoding).
-    sorts_flattened: bool,
     limit: StackLimit,
-    is_canonical: bool,
+    sorted: Sorted,
     marks_collections: bool,
     on_variant: Option<VariantObserver<'s>>,
 }
@@ -65,9 +74,8 @@ impl<'s> Writer<'s> {
             held_length: None,
             held: Vec::new(),
             varying: None,
-            sorts_flattened: false,
             limit,
-            is_canonical: false,
+            sorted: Sorted::Nothing,
             marks_collections: false,
             on_variant: None,
         }
@@ -78,9 +86,9 @@ impl<'s> Writer<'s> {
         Writer { limit: StackLimit::for_reading(), ..self }
     }
 
-    /// Writes a hash container as the sorted encodings of its entries, which cannot be decoded again.
-    pub fn canonical(self) -> Self {
-        Writer { is_canonical: true, ..self }
+    /// The writer must have no sink.
+    pub fn sorting(self, sorted: Sorted) -> Self {
+        Writer { sorted, ..self }
     }
 
     /// Gives sequences and maps an indefinite length, and only them. No tuple is written as a byte array.
@@ -153,42 +161,33 @@ impl<'s> Writer<'s> {
         Ok(self)
     }
 
-    fn sorted(&mut self, entries: impl Iterator<Item: Serialize>) -> Result<(), Error> {
+    fn hash_container(&mut self, entries: impl Iterator<Item: Serialize>) -> Result<(), Error> {
         if self.limit.is_exceeded() {
             return Err(Error::TooDeep);
         }
-        let sorts_flattened = self.sorts_flattened;
-        let limit = self.limit;
-        let writer = || Writer { limit, sorts_flattened, ..Writer::new(Vec::new(), None).canonical() };
+        let Writer { limit, sorted, .. } = *self;
+        let writer = || Writer { limit, sorted, ..Writer::new(Vec::new(), None) };
         let entries = entries.map(|entry| Ok(writer().write(&entry)?.0)).collect::<Result<Vec<_>, Error>>()?;
         self.write_sorted(entries)
     }
 
     fn write_sorted(&mut self, mut entries: Vec<Vec<u8>>) -> Result<(), Error> {
-        if self.sorts_flattened {
-            entries = entries.iter().map(|entry| sort_flattened(entry)).collect::<Result<_, _>>()?;
-        }
         entries.sort_unstable();
         self.item()?.array(entries.len() as u64)?;
         entries.iter().try_for_each(|entry| Ok(self.encoder.bytes(entry)?.ok()?))
     }
 
-    /// Returns the position of a newtype's item, if its flattened fields must be sorted.
-    fn begin_newtype(&mut self, name: &str) -> Result<Option<usize>, Error> {
-        if !self.is_canonical || self.sorts_flattened || name != by_encoding::NAME {
-            return Ok(None);
+    /// Sorts the entries at the end of the buffer, by their sort keys and then by their bytes.
+    fn sort_entries(&mut self, entries: &[MapEntry]) {
+        let bytes = &mut self.encoder.writer_mut().0;
+        let ends = entries.iter().skip(1).map(|next| next.start).chain([bytes.len()]);
+        let mut ranked =
+            Vec::from_iter(entries.iter().zip(ends).map(|(it, end)| (&it.sort_key, &bytes[it.start..end])));
+        if !ranked.is_sorted() {
+            ranked.sort_unstable();
+            let sorted = Vec::from_iter(ranked.into_iter().map(|(_, entry)| entry)).concat();
+            bytes[entries[0].start..].copy_from_slice(&sorted);
         }
-        self.release()?;
-        self.sorts_flattened = true;
-        Ok(Some(self.encoder.writer().0.len()))
-    }
-
-    fn end_newtype(&mut self, start: Option<usize>) -> Result<(), Error> {
-        let Some(start) = start else { return Ok(()) };
-        self.sorts_flattened = false;
-        let item = &mut self.encoder.writer_mut().0[start..];
-        item.copy_from_slice(&sort_flattened(item)?);
-        Ok(())
     }
 }
 
@@ -218,7 +217,7 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
     type SerializeTuple = Compound<'w, 's>;
     type SerializeTupleStruct = Compound<'w, 's>;
     type SerializeTupleVariant = Compound<'w, 's>;
-    type SerializeMap = Compound<'w, 's>;
+    type SerializeMap = Map<'w, 's>;
     type SerializeStruct = Compound<'w, 's>;
     type SerializeStructVariant = Compound<'w, 's>;
 
@@ -275,9 +274,14 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
     }
 
     fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &str, value: &T) -> Result<(), Error> {
-        let start = self.begin_newtype(name)?;
+        if self.sorted != Sorted::HashContainers || name != by_encoding::NAME {
+            return self.nested(value);
+        }
+        self.release()?;
+        self.sorted = Sorted::FlattenedFields;
         self.nested(value)?;
-        self.end_newtype(start)
+        self.sorted = Sorted::HashContainers;
+        Ok(())
     }
 
     fn serialize_newtype_variant<T: Serialize + ?Sized>(
@@ -299,8 +303,8 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
 
     fn collect_seq<I: IntoIterator<Item: Serialize>>(self, items: I) -> Result<(), Error> {
         let mut items = items.into_iter();
-        if self.is_canonical && is_hash_container::<I>() {
-            return self.sorted(items);
+        if self.sorted >= Sorted::HashContainers && is_hash_container::<I>() {
+            return self.hash_container(items);
         }
         let mut sequence = self.serialize_seq(exact_length(&items))?;
         items.try_for_each(|item| sequence.serialize_element(&item))?;
@@ -309,12 +313,12 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
 
     fn collect_map<K: Serialize, V: Serialize, I: IntoIterator<Item = (K, V)>>(self, entries: I) -> Result<(), Error> {
         let mut entries = entries.into_iter();
-        if self.is_canonical && is_hash_container::<I>() {
-            return self.sorted(entries);
+        if self.sorted >= Sorted::HashContainers && is_hash_container::<I>() {
+            return self.hash_container(entries);
         }
         let mut map = self.serialize_map(exact_length(&entries))?;
         entries.try_for_each(|(key, value)| map.serialize_entry(&key, &value))?;
-        map.finish()
+        SerializeMap::end(map)
     }
 
     fn serialize_tuple(self, length: usize) -> Result<Compound<'w, 's>, Error> {
@@ -339,13 +343,15 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
         self.variant(enumeration, position, name)?.serialize_tuple(length)
     }
 
-    fn serialize_map(self, length: Option<usize>) -> Result<Compound<'w, 's>, Error> {
+    fn serialize_map(self, length: Option<usize>) -> Result<Map<'w, 's>, Error> {
         let length = length.filter(|_| !self.marks_collections);
         match length {
             Some(length) => self.item()?.map(length as u64)?,
             None => self.item()?.begin_map()?,
         };
-        Ok(Compound { writer: self, has_length: length.is_some() })
+        let kind = if length.is_some() { Sorted::AllMaps } else { Sorted::FlattenedFields };
+        let entries = (self.sorted >= kind).then(Vec::new);
+        Ok(Map { compound: Compound { writer: self, has_length: length.is_some() }, entries })
     }
 
     fn serialize_struct(self, _: &str, length: usize) -> Result<Compound<'w, 's>, Error> {
@@ -386,6 +392,46 @@ impl Compound<'_, '_> {
     }
 }
 
+pub(super) struct Map<'w, 's> {
+    compound: Compound<'w, 's>,
+    /// `None` unless the map is sorted.
+    entries: Option<Vec<MapEntry>>,
+}
+
+struct MapEntry {
+    /// Its position in the buffer.
+    start: usize,
+    /// It is empty in a map without a length, which Synod 0.1.1 has sorted by the bytes of its entries.
+    sort_key: Vec<u8>,
+}
+
+impl SerializeMap for Map<'_, '_> {
+    type Ok = ();
+    type Error = Error;
+
+    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), Error> {
+        let Compound { writer, has_length } = &mut self.compound;
+        let start = writer.encoder.writer().0.len();
+        // This comes first, because it refuses a key that is too deep.
+        writer.nested(key)?;
+        if let Some(entries) = &mut self.entries {
+            entries.push(MapEntry { start, sort_key: if *has_length { sort_key(key) } else { Vec::new() } });
+        }
+        Ok(())
+    }
+
+    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Error> {
+        self.compound.writer.nested(value)
+    }
+
+    fn end(self) -> Result<(), Error> {
+        if let Some(entries) = &self.entries {
+            self.compound.writer.sort_entries(entries);
+        }
+        self.compound.finish()
+    }
+}
+
 macro_rules! compounds {
     ($($trait:ident $($method:ident($($name:ident)?))*;)*) => {$(
         impl ser::$trait for Compound<'_, '_> {
@@ -409,7 +455,6 @@ compounds! {
     SerializeTuple serialize_element();
     SerializeTupleStruct serialize_field();
     SerializeTupleVariant serialize_field();
-    SerializeMap serialize_key() serialize_value();
     SerializeStruct serialize_field(name);
     SerializeStructVariant serialize_field(name);
 }

@@ -3,6 +3,7 @@
 use super::Members;
 use super::admission::Admission;
 use super::decisions::{Credentials, FOREIGN};
+use super::digests::Byzantine;
 use super::features::Announcement;
 use super::founding::Standing;
 use super::record::Stage;
@@ -47,11 +48,6 @@ impl Members {
 
     pub(in crate::runtime) fn set_cluster_label(&self, label: String) {
         self.set(LABEL, label);
-    }
-
-    /// Makes the node believe that it has lost data only if more than `faulty` founders say so.
-    pub(in crate::runtime) fn tolerate_byzantine(&self, faulty: usize) {
-        self.live().byzantine = Some(faulty);
     }
 
     /// Sets a field for the peers alone. The record keeps its value.
@@ -228,6 +224,7 @@ impl Introductions for Members {
                 self.hear_announcement(peer, &theirs.synod);
                 self.note_types_of(peer, &theirs.application);
                 self.adopt_encoding(peer, theirs.encoding);
+                self.adopt_digests(peer, &theirs.application);
             }
         }
         match &objection {
@@ -288,7 +285,7 @@ impl Introductions for Members {
             return false;
         }
         let (founders, mut live) = (self.founders(), self.live());
-        let Some(faulty) = live.byzantine else { return true };
+        let Some(Byzantine { faulty, .. }) = live.byzantine else { return true };
         if usize::from(peer) < founders {
             live.accusers.insert(peer);
         }

@@ -4,6 +4,7 @@
 //! learned, so editing the configuration cannot change what counts as a majority. A node that has missed changes hears
 //! of them from its peers' gossip, which only provides peer addresses: it is not saved, and never changes the voters.
 
+use super::digests::Byzantine;
 use super::founding::Hearing;
 use super::identity::Introduction;
 use super::record::{Record, Stage};
@@ -83,9 +84,8 @@ pub(in crate::runtime) struct Live {
     pub settings: Arc<[Setting]>,
     /// The peer that has rejected this node's storage.
     pub refused_by: Option<usize>,
-    /// The number of founders that may report a loss falsely, if peers may be Byzantine.
-    pub byzantine: Option<usize>,
-    /// The founders that have reported one.
+    pub byzantine: Option<Byzantine>,
+    /// The founders that have reported a loss.
     pub accusers: ProcessSet,
     /// A file that was deleted under the node.
     pub deleted: Option<PathBuf>,

@@ -92,6 +92,7 @@ mod admission;
 mod changes;
 mod comparison;
 mod decisions;
+mod digests;
 mod encoding;
 mod features;
 mod founding;
@@ -122,6 +123,7 @@ pub use {
 };
 
 pub(super) use admission::Admission;
+pub(super) use digests::Byzantine;
 pub(super) use founding::Founding;
 pub(super) use initial_value::InitialValue;
 pub(super) use members::{Extension, View};

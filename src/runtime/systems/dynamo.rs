@@ -236,7 +236,7 @@ where
     }
 
     /// Returns a key or a value as peers will decode it. A node without a host may have neither a disk nor TCP.
-    fn admit<T: Serialize + DeserializeOwned>(&self, value: T) -> Result<T, node::Error> {
+    fn admit<T: Serialize + DeserializeOwned + Eq>(&self, value: T) -> Result<T, node::Error> {
         match on_node!(&self.node, node => node.host()) {
             Some(host) => host.encoding().admit(&value),
             None => Ok(value),

@@ -21,11 +21,12 @@ use crate::consensus::pbft::{Keys, Machine, Pbft};
 use crate::consensus::replicated_log::{Indication, Request};
 use crate::quorum::Quorums;
 use crate::runtime::codec::Encoding;
-use crate::runtime::host::Remedy;
+use crate::runtime::host::{Byzantine, Remedy};
 use crate::runtime::node::{Config, ConfigError, Error, Handle, Node, hosting};
 use serde::de::DeserializeOwned;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use values::{NamedDigests, Start, Validated};
 
 const ALGORITHM: &str = "pbft with named digests";
@@ -146,10 +147,11 @@ where
     let label = process.shared_settings();
     let is_replica = config.id < replicas;
     let mut settings = settings::of_process(&process, is_replica)?;
+    let sorts_maps = Arc::new(AtomicBool::new(true));
     let process = process.map_keys(|keys| {
-        let keys = Arc::new(keys);
-        settings.extend(settings::of_keys(NamedDigests(keys.clone()), config.id, replicas));
-        NamedDigests(keys)
+        let keys = NamedDigests { keys: Arc::new(keys), sorts_maps: sorts_maps.clone() };
+        settings.extend(settings::of_keys(keys.clone(), config.id, replicas));
+        keys
     });
     let id = config.id;
     let actor = Validated::new(process);
@@ -168,6 +170,8 @@ where
         |_| Ok(false),
     );
     let (store, members, tcp) = storage.await?;
+    // The replay below computes digests, so it must follow this.
+    members.tolerate_byzantine(Byzantine { faulty, sorts_maps }, store.found().is_some());
     let saved = store.found().cloned().filter(|_| is_replica);
     let changed = hosting::blocking(move || replayer.last_changed_result(id.into(), &saved?)).await?;
     if let Some(sequence) = changed.filter(|_| changed != accepted_change) {
@@ -180,7 +184,6 @@ where
         return Err(ConfigError::Invalid { file: None, line: None, key: None, reason }.into());
     }
     host_of_actor.get_or_init(|| Start { discards_results: changed.is_some() });
-    members.tolerate_byzantine(faulty);
     // No peer may make this process write postcard, in which some commands cannot be sent.
     members.set_first_client(0);
     builder.start_encoded(members, store, tcp).await

@@ -14,6 +14,7 @@ mod layers;
 mod ledger;
 mod lists;
 mod locks;
+mod maps;
 mod office;
 mod pbft;
 mod recordings;

@@ -99,6 +99,7 @@ table! {
         signed: of_8e0ae24, of_28eb5bf0, of_5302dc45, of_d3515266, of_11b429ca => [values::signed()];
         typed_text: of_8e0ae24, of_28eb5bf0, of_5302dc45, of_d3515266, of_11b429ca => [values::typed_text()];
         nested_text: of_8e0ae24 => [values::nested_text()];
+        wrapped_maps: of_11b429ca => [maps::hashes_stay()];
     }
     replica since of_28eb5bf0 {
         raft_memory: of_d3515266, of_11b429ca => [replicas::cluster(2, Raft, Memory)];
@@ -141,6 +142,7 @@ table! {
         unconverted: of_11b429ca => [crdts::maps(7)];
         half_converted: of_11b429ca => [crdts::maps(7)];
         restored: of_11b429ca => [crdts::maps(4)];
+        unsorted_keys: of_11b429ca => [maps::crdt_keys()];
         counter: of_d3515266, of_11b429ca => [crdts::counter()];
         set: of_d3515266, of_11b429ca => [crdts::set()];
         map_with_snapshot: of_d3515266, of_11b429ca => [crdts::map_with_snapshot()];
@@ -159,6 +161,7 @@ table! {
         cbor: of_d3515266, of_11b429ca => [dynamo::cluster(true)];
         unconverted: of_11b429ca => [dynamo::cluster(true)];
         half_converted: of_11b429ca => [dynamo::cluster(true)];
+        unsorted_keys: of_11b429ca => [maps::dynamo_keys()];
     }
     spanner since of_28eb5bf0 {
         single: of_28eb5bf0 => [spanner::shard::<u32>(1, vec![(1, 2), (2, 300)])];
@@ -187,6 +190,7 @@ table! {
     }
     pbft since of_d3515266 {
         checkpoint: of_d3515266, of_11b429ca => [pbft::checkpoint()];
+        unsorted_maps: of_11b429ca => [maps::pbft_digests()];
     }
 }
 

@@ -15,6 +15,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::hash::Hash;
 use std::slice;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 
 /// The size of the largest command, for each second of the view timeout. Replicas must relay, check and save it in that
@@ -25,18 +26,24 @@ const MAX_REPLY_BYTES: u64 = 1 << 20;
 
 /// Keys whose digests cover the names of fields and variants. Without them, two values of an untagged enum, or of a
 /// struct that skips fields, can have the same digest, and a primary could have replicas execute different batches.
-pub(super) struct NamedDigests<K>(pub Arc<K>);
+pub(super) struct NamedDigests<K> {
+    pub keys: Arc<K>,
+    /// The host clears it in a cluster that an earlier release has founded.
+    pub sorts_maps: Arc<AtomicBool>,
+}
 
 impl<K> Clone for NamedDigests<K> {
     fn clone(&self) -> Self {
-        NamedDigests(self.0.clone())
+        NamedDigests { keys: self.keys.clone(), sorts_maps: self.sorts_maps.clone() }
     }
 }
 
 impl<K: Digests> Digests for NamedDigests<K> {
     fn digest<T: Serialize + Hash>(&self, value: &T) -> Digest {
+        let bytes =
+            if self.sorts_maps.load(Relaxed) { codec::canonical(value) } else { codec::earlier_canonical(value) };
         // A correct process neither sends nor saves a value that it cannot encode, so no signature of one is valid.
-        self.0.digest(&codec::canonical(value).ok().map(Bytes::from))
+        self.keys.digest(&bytes.ok().map(Bytes::from))
     }
 }
 
@@ -44,11 +51,11 @@ impl<K: Signatures<Digest>> Signatures<Digest> for NamedDigests<K> {
     type Signature = K::Signature;
 
     fn sign(&self, digest: &Digest) -> K::Signature {
-        self.0.sign(digest)
+        self.keys.sign(digest)
     }
 
     fn verify(&self, signer: Id, digest: &Digest, signature: &K::Signature) -> bool {
-        self.0.verify(signer, digest, signature)
+        self.keys.verify(signer, digest, signature)
     }
 }
 
@@ -157,12 +164,13 @@ fn check<C: Serialize + DeserializeOwned + Eq>(command: &C) -> Result<(), codec:
 }
 
 fn replace_with_decoded<C: Serialize + DeserializeOwned + Eq>(command: &mut C) -> Result<(), codec::Error> {
-    let decoded = decoded(command)?;
-    if decoded != *command {
-        // Peers ignore a command that changes each time it is decoded.
-        check(&decoded)?;
+    let copy = decoded(command)?;
+    if copy != *command || codec::check_stable(command, &copy).is_err() {
+        // Peers ignore a command that changes each time it is decoded, and could not verify its signature.
+        check(&copy)?;
+        codec::check_stable(&copy, &decoded(&copy)?)?;
     }
-    *command = decoded;
+    *command = copy;
     Ok(())
 }
 
@@ -216,7 +224,7 @@ mod tests {
     }
 
     fn keys(id: usize) -> NamedDigests<Ideal> {
-        NamedDigests(Ideal(id.into()).into())
+        NamedDigests { keys: Ideal(id.into()).into(), sorts_maps: Arc::new(true.into()) }
     }
 
     fn process(id: usize) -> Validated<Sink, NamedDigests<Ideal>> {
