@@ -178,15 +178,16 @@ impl Members {
 
     /// Returns the other members, including removed ones that may still vote, and the version of that membership.
     fn other_members(&self) -> (Vec<usize>, u64) {
-        let record = self.with_gossip();
-        let mut ids = BTreeSet::from_iter(record.changes.members(record.founders));
-        ids.extend(record.leaving.keys());
-        if self.is_static {
-            let addresses = record.addresses();
-            ids.extend((0..addresses.len()).filter(|id| !addresses[*id].is_empty()));
-        }
-        ids.remove(&self.id());
-        (Vec::from_iter(ids), record.version)
+        self.with_gossip(|record| {
+            let mut ids = BTreeSet::from_iter(record.changes.members(record.founders));
+            ids.extend(record.leaving.keys());
+            if self.is_static {
+                let addresses = record.addresses();
+                ids.extend((0..addresses.len()).filter(|id| !addresses[*id].is_empty()));
+            }
+            ids.remove(&self.id());
+            (Vec::from_iter(ids), record.version)
+        })
     }
 }
 

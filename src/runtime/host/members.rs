@@ -275,9 +275,8 @@ impl Members {
 
     /// Returns the addresses for the transport: of members, including gossiped ones, and of nodes that are leaving.
     pub fn peer_addresses(&self) -> Vec<String> {
-        let record = self.with_gossip();
-        let mut addresses = record.addresses();
-        for (id, address) in record.leaving {
+        let (mut addresses, leaving) = self.with_gossip(|record| (record.addresses(), record.leaving.clone()));
+        for (id, address) in leaving {
             if let Some(known) = addresses.get_mut(id).filter(|known| known.is_empty()) {
                 *known = address;
             }
@@ -418,8 +417,7 @@ impl Members {
 
     /// Returns the members, including gossiped ones, and the removed nodes that may still vote.
     pub(in crate::runtime) fn ids(&self) -> Vec<usize> {
-        let record = self.with_gossip();
-        record.changes.members(record.founders).chain(record.leaving.into_keys()).collect()
+        self.with_gossip(|it| it.changes.members(it.founders).chain(it.leaving.keys().copied()).collect())
     }
 
     pub(in crate::runtime) fn record(&self) -> MutexGuard<'_, Record> {
@@ -435,14 +433,16 @@ impl Members {
         self.changed.send_replace(());
     }
 
-    /// Returns the record as it will be when the log has caught up with the gossip.
-    pub(super) fn with_gossip(&self) -> Record {
-        let mut record = self.record().clone();
-        if let Some(view) = self.live().gossip.clone().filter(|view| view.version > record.version) {
-            record.leaving.extend(view.leaving);
-            record.learn(&view.changes.at(view.version));
-        }
-        record
+    /// Reads the record as it will be when the log has caught up with the gossip.
+    pub(super) fn with_gossip<T>(&self, read: impl FnOnce(&Record) -> T) -> T {
+        let gossip = self.live().gossip.clone();
+        let record = self.record();
+        // The record has the programs of all members, and the status reads it ten times a second.
+        let Some(view) = gossip.filter(|view| view.version > record.version) else { return read(&record) };
+        let mut record = record.clone();
+        record.leaving.extend(view.leaving);
+        record.learn(&view.changes.at(view.version));
+        read(&record)
     }
 }
 
@@ -516,7 +516,7 @@ impl PeerRegistry for Members {
         if self.is_static {
             return None;
         }
-        let Record { founders, version, changes, leaving, application, .. } = self.with_gossip();
+        let Record { founders, version, changes, leaving, application, .. } = self.with_gossip(Record::clone);
         let voters = self.live().voters.filter(|(known, _)| *known == version).unwrap_or_default().1;
         // In a later version than the log's, an ID that was gone may have been reused and removed again.
         let is_current = self.live().voters.is_some_and(|(known, _)| known == version);
