@@ -91,7 +91,7 @@ pub(crate) fn restore<A: Application>(
         machine.renumber(backup.numbering.clone());
         // An interrupted start may have restored it already.
         if ![0, index].contains(&machine.applied()?) {
-            return Err("the state machine is not empty".into());
+            return Err("the state machine is not empty; if an earlier attempt has filled it, delete its files".into());
         }
         application::restore(machine, (index, tag), &upgrades, &mut reader.chunks())?;
         program.seed = Some(backup.id);
