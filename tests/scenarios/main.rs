@@ -8,17 +8,23 @@
 //! | `SYNOD_KEEP_GOING=1` | prints every failure, instead of shrinking the first |
 
 mod chain;
+mod outcomes;
 mod releases;
 mod services;
+mod shapes;
 
 use serde::{Deserialize, Serialize};
-use services::scenario;
+use services::{SERVICES, scenario};
 use std::collections::HashSet;
 use std::num::NonZeroUsize;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, UNIX_EPOCH};
 use synod::runtime::replica::MemoryStateMachine;
 use synod::runtime::scenario::{Report, Scenario};
+
+/// A simulation would spend an eighth of its time in the system's allocator.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn variable(name: &str) -> Option<u64> {
     std::env::var(name).ok().map(|text| text.parse().expect(name))
@@ -68,6 +74,9 @@ fn fixed_seeds_pass() {
     let reports = check(0, 200);
     let idle = reports.iter().filter(|report| report.acknowledged() < 10).count();
     assert!(idle <= reports.len().div_ceil(5), "{idle} runs have hardly any writes");
+    if variable("SYNOD_SEED").or(variable("SYNOD_RUNS")).is_none() {
+        assert_eq!(outcomes::missing(&reports), Vec::<String>::new(), "no seed has these outcomes");
+    }
 }
 
 #[test]
@@ -78,7 +87,7 @@ fn new_seeds_pass() {
 
 #[tokio::test(start_paused = true)]
 async fn one_seed_gives_one_run() {
-    for seed in 0..11 {
+    for seed in 0..SERVICES {
         assert_eq!(scenario(seed).run(seed).await, scenario(seed).run(seed).await);
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::chain::Chain;
 use serde::{Deserialize, Serialize};
-use synod::runtime::replica::{MemoryStateMachine, OutputCodec, Upgrade};
+use synod::runtime::replica::{Context, MemoryStateMachine, OutputCodec, Upgrade};
 
 /// The second release of `Chain`. Its state shows the index at which it was converted.
 #[derive(Serialize, Deserialize)]
@@ -23,6 +23,11 @@ pub fn upgrade() -> Upgrade {
         .snapshots(|chain: Chain| Next { converted_at: chain.index, chain })
 }
 
+/// Version 1 gives a command another effect, so that a replay under a wrong version gives another state.
+fn append(chain: &mut Chain, context: &Context, (number, text): (u64, String)) -> u64 {
+    MemoryStateMachine::apply(chain, context.index(), (number + u64::from(context.version()), text))
+}
+
 impl MemoryStateMachine for Next {
     type Command = Edit;
     type Output = u64;
@@ -31,8 +36,8 @@ impl MemoryStateMachine for Next {
 
     const OUTPUTS: OutputCodec<u64> = OutputCodec::serde();
 
-    fn apply(&mut self, index: u64, edit: Edit) -> u64 {
-        MemoryStateMachine::apply(&mut self.chain, index, edit.command)
+    fn apply_with(&mut self, context: &Context, edit: Edit) -> u64 {
+        append(&mut self.chain, context, edit.command)
     }
 
     fn query(&self, (): ()) {}
@@ -106,7 +111,7 @@ impl MemoryStateMachine for Wide {
 
     const OUTPUTS: OutputCodec<u64> = OutputCodec::serde();
 
-    fn apply(&mut self, index: u64, command: WideCommand) -> u64 {
+    fn apply_with(&mut self, context: &Context, command: WideCommand) -> u64 {
         let entry = match command {
             WideCommand::Mark(number) => (number, String::new()),
             WideCommand::Append { is_urgent, number, text } => {
@@ -114,7 +119,7 @@ impl MemoryStateMachine for Wide {
                 (number, text)
             }
         };
-        MemoryStateMachine::apply(&mut self.chain, index, entry)
+        append(&mut self.chain, context, entry)
     }
 
     fn query(&self, (): ()) {}

@@ -2,11 +2,15 @@
 
 use crate::chain::Chain;
 use crate::releases::{Edit, Narrow, Next, Wide, narrow, upgrade, wide};
+use crate::shapes::{self, Shapes};
 use std::sync::LazyLock;
 use synod::random::Random;
 use synod::runtime::Encoding;
 use synod::runtime::replica::{COMMAND_LIMIT, Upgrade};
 use synod::runtime::scenario::Scenario;
+
+/// The number of consecutive seeds that have every kind of service.
+pub const SERVICES: u64 = 12;
 
 pub fn scenario(seed: u64) -> Scenario {
     let mut random = Random::new(seed ^ 0x5eed);
@@ -20,24 +24,26 @@ pub fn scenario(seed: u64) -> Scenario {
     };
     let is_held = random.below(2) == 0;
     let hold = |upgrade: Upgrade| if is_held { upgrade.hold_until_confirmed() } else { upgrade };
-    let scenario = match seed % 11 {
-        0 | 1 => Scenario::in_memory(initial, command),
+    let scenario = match seed % SERVICES {
+        0 => Scenario::in_memory(initial, command),
+        // Postcard cannot describe these values.
+        1 => return Scenario::in_memory(Shapes::default, shapes::command),
         2 => Scenario::checkable(initial, command),
         3 | 4 => Scenario::on_disk(initial, command),
         5 => Scenario::or_set(value),
         6 => Scenario::dynamo(value),
-        7 if random.below(2) == 0 => {
+        7 => {
             let old = Scenario::in_memory(move || Narrow { chain: initial() }, move |number| narrow(command(number)));
             let new = Scenario::in_memory(move || Wide { urgent: 0, chain: initial() }, move |it| wide(command(it)));
             // Only CBOR needs no conversions.
             return old.upgrade(new, hold(Upgrade::to(1)));
         }
-        7 => {
+        8 => {
             let next = move || Next { converted_at: 0, chain: initial() };
             let edit = move |number: u64| Edit { is_new: number.is_multiple_of(50), command: command(number) };
             Scenario::in_memory(initial, command).upgrade(Scenario::in_memory(next, edit), hold(upgrade()))
         }
-        8 => Scenario::on_disk(initial, command).upgrade(Scenario::on_disk(initial, command), hold(Upgrade::to(1))),
+        9 => Scenario::on_disk(initial, command).upgrade(Scenario::on_disk(initial, command), hold(Upgrade::to(1))),
         _ => Scenario::locks(),
     };
     scenario.encoding(if random.below(4) == 0 { Encoding::Postcard } else { Encoding::Cbor })

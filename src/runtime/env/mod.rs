@@ -11,6 +11,7 @@
 mod clock;
 pub(super) mod fs;
 pub(super) mod invariant;
+mod milestone;
 pub(super) mod net;
 pub(super) mod private;
 pub(super) mod simulated;
@@ -20,7 +21,8 @@ mod tunable;
 
 pub(super) use clock::Clock;
 pub(super) use invariant::invariant;
-pub(super) use tunable::Tunable;
+pub(super) use milestone::Milestone;
+pub(super) use tunable::{Redundancy, Tunable};
 
 use simulated::Process;
 use std::any::Any;
@@ -127,7 +129,7 @@ pub(super) fn is_simulated() -> bool {
 
 /// Returns `true` while a simulated process winds down after a crash. It must then leave real files alone.
 pub(super) fn is_killed() -> bool {
-    Process::current().is_some_and(|process| process.is_killed())
+    Process::with_current(Process::is_killed).unwrap_or(false)
 }
 
 pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {

@@ -29,8 +29,19 @@ impl<T: Quantity> Tunable<T> {
     fn simulated(&self) -> T {
         let range = self.range.start().to_units()..=self.range.end().to_units();
         let describe = |units| format!("{:?}", T::from_units(units));
-        let chosen = Process::current().and_then(|process| process.world().tuning.choose(self.name, range, describe));
-        chosen.map_or(self.default, T::from_units)
+        let chosen = Process::with_current(|process| process.world().tuning.choose(self.name, range, describe));
+        chosen.flatten().map_or(self.default, T::from_units)
+    }
+}
+
+/// A mechanism that only spares work or waiting, because another one gives the guarantee. Some simulated runs switch it
+/// off, so that it cannot hide a fault of the other.
+pub struct Redundancy(pub &'static str);
+
+impl Redundancy {
+    #[inline]
+    pub fn is_on(&self) -> bool {
+        !super::is_simulated() || Process::current().is_none_or(|process| !process.world().tuning.disables(self.0))
     }
 }
 

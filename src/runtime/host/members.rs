@@ -11,7 +11,7 @@ use super::record::{Record, Stage};
 use super::{Admission, Changes, PERMIT, Setting, lock};
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
-use crate::runtime::env::{fs, invariant};
+use crate::runtime::env::{Milestone, fs, invariant};
 use crate::runtime::store::{Moment, Owner};
 use crate::runtime::transport::address::no_address;
 use crate::runtime::transport::tcp::{JoinHandler, PeerRegistry, StoreNumber};
@@ -223,7 +223,14 @@ impl Members {
         let is_admitted = record.stage == Stage::Admitted;
         let started = record.features.started.clone();
         let founding = record.founding.clone();
+        let is_newly_admitted = is_admitted && !self.is_admitted();
+        if is_newly_admitted {
+            Milestone::AdmissionDecided.reach();
+        }
         write(&mut saved, record)?;
+        if is_newly_admitted {
+            Milestone::AdmissionSaved.reach();
+        }
         self.live().started = started;
         self.live().founding.on_save(founding);
         // A node that has stopped no longer owns the directory.

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use tokio::sync::watch;
+use tokio::sync::{RwLock, RwLockWriteGuard, watch};
 use tokio::time::{Instant, sleep};
 
 /// The largest number of machines in a cluster's lifetime.
@@ -21,7 +21,7 @@ pub(super) const DELAY: Duration = Duration::from_millis(4);
 pub(super) const RETRY: Duration = Duration::from_millis(500);
 
 /// The time after the last fault within which a cluster must serve.
-const RECOVERY: Duration = Duration::from_secs(90);
+pub(super) const RECOVERY: Duration = Duration::from_secs(90);
 
 /// The longest time between the calls of a client.
 const THINK_TIME: Tunable<Duration> =
@@ -40,8 +40,12 @@ pub(super) struct Cluster<S: Service> {
     pub was_founded: AtomicBool,
     /// Whether its founders have had [several IDs](Self::has_several_ids) for it, as far as the operator has seen.
     pub was_split: AtomicBool,
+    /// Whether no fault could explain a timeout now.
+    pub is_calm: AtomicBool,
     /// Whether the workload has ended.
-    is_quiet: AtomicBool,
+    is_finished: AtomicBool,
+    /// Each client holds it for reading during its calls.
+    turns: RwLock<()>,
     /// Each running client has a receiver.
     clients: watch::Sender<()>,
     /// Each running step has a receiver.
@@ -73,7 +77,9 @@ impl<S: Service> Cluster<S> {
             was_initialized: false.into(),
             was_founded: false.into(),
             was_split: false.into(),
-            is_quiet: false.into(),
+            is_calm: false.into(),
+            is_finished: false.into(),
+            turns: RwLock::new(()),
             clients: watch::Sender::new(()),
             steps: watch::Sender::new(()),
         });
@@ -156,10 +162,10 @@ impl<S: Service> Cluster<S> {
         id < self.service.founders() && self.member(id, |member| member.has_served)
     }
 
-    /// Returns the members that clients may call. An old copy accepts calls until a peer reaches it.
+    /// Returns the members that clients may call.
     pub fn serving(&self) -> Vec<(usize, S::Handle)> {
         let members = lock(&self.members);
-        let wanted = members.iter().enumerate().filter(|(_, member)| member.is_wanted && !member.is_old_copy);
+        let wanted = members.iter().enumerate().filter(|(_, member)| member.is_wanted && !member.is_stale());
         wanted.filter_map(|(id, member)| Some((id, member.handle.clone()?))).collect()
     }
 
@@ -173,6 +179,23 @@ impl<S: Service> Cluster<S> {
 
     pub fn start_client(&self, client: impl Future<Output = ()> + Send + 'static) {
         self.start(&self.clients, client);
+    }
+
+    /// Makes the calls of one client.
+    pub async fn take_turn(&self) {
+        let _turn = self.turns.read().await;
+        S::call(self).await;
+    }
+
+    /// Waits for the end of the clients' calls, and holds further ones back until the guard is dropped.
+    pub async fn quiet(&self) -> RwLockWriteGuard<'_, ()> {
+        self.turns.write().await
+    }
+
+    pub async fn shut_down(&self, id: usize) {
+        let Some(handle) = self.member(id, |member| member.handle.clone()) else { return };
+        self.member(id, |member| member.is_stopping = true);
+        S::shutdown(&handle).await;
     }
 
     pub fn start_step(&self, step: impl Future<Output = ()> + Send + 'static) {
@@ -212,7 +235,8 @@ impl<S: Service> Cluster<S> {
             if let Some(process) = self.member(id, |member| member.process.take()) {
                 process.terminate().await;
             }
-            if self.run.world.faults(self.machine(id), |faults| faults.take_power_loss() || faults.has_failed) {
+            if self.run.world.faults(self.machine(id), |faults| faults.take_power_loss() || faults.failed_at.is_some())
+            {
                 self.run.world.lose_power(self.machine(id));
             }
         }
@@ -250,10 +274,11 @@ impl<S: Service> Cluster<S> {
         Ok(())
     }
 
-    async fn check_recovery(&self) -> Result<(), String> {
+    pub async fn check_recovery(&self) -> Result<(), String> {
         let wanted = self.those(|member| member.is_wanted);
         let served = self.probe(&wanted).await;
         S::is_settled(self, &self.serving()).await.and(served)?;
+        self.check_founding(&wanted)?;
         for id in 0..self.size() {
             let name = self.name(id);
             self.member(id, |member| match member.is_wanted {
@@ -268,10 +293,22 @@ impl<S: Service> Cluster<S> {
 
     /// Ends the workload, and waits until all members have all data.
     pub async fn finish(&self) -> Result<(), String> {
-        self.is_quiet.store(true, Relaxed);
+        self.is_finished.store(true, Relaxed);
         self.recover().await?;
         tokio::time::timeout(RECOVERY, self.clients.closed()).await.map_err(|_| "a client still waits")?;
         within(RECOVERY, || async { S::verify(self, &self.serving()).await }).await
+    }
+
+    /// Follows the manual for a cluster that has lost its majority to a mistyped address: all members are restarted
+    /// with the right addresses in their options.
+    pub fn edit_addresses(&self) {
+        self.run.note("write all addresses into the options");
+        for id in self.those(|member| member.has_served && member.is_wanted && member.is_intact()) {
+            self.member(id, |member| {
+                member.lists_everyone = true;
+                member.kill();
+            });
+        }
     }
 
     /// Returns whether so much is lost that the documented remedy is a new cluster.
@@ -288,8 +325,8 @@ impl<S: Service> Cluster<S> {
     }
 
     async fn run_client(self: Arc<Self>) {
-        while !self.is_quiet.load(Relaxed) {
-            S::call(&self).await;
+        while !self.is_finished.load(Relaxed) {
+            self.take_turn().await;
             sleep(self.run.world.up_to(THINK_TIME.get())).await;
         }
     }

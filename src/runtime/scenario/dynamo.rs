@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Display};
 use std::num::{NonZeroU16, NonZeroUsize};
 use std::ops::RangeInclusive;
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -143,7 +143,7 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Store<V> {
         Ok(Client::open(dynamo, config, cluster.directory(id)).await?)
     }
 
-    async fn watch(_: &Cluster<Self>, _: usize, node: &Self::Handle) -> Exit {
+    async fn watch(_: &Arc<Cluster<Self>>, _: usize, node: &Self::Handle) -> Exit {
         node.stopped().await.into()
     }
 

@@ -1,19 +1,27 @@
 //! The steps that begin on a healthy cluster. No other fault overlaps with them, so their oracles can demand progress.
 
-use super::cluster::{Cluster, MACHINES, within};
+use super::aimed::Protocol;
+use super::cluster::{Cluster, MACHINES, RECOVERY, within};
 use super::member::{self, Member};
 use super::mistakes::Mistake;
 use super::operator::{Target, rebuild};
 use super::plan::{Exercise, Impairment};
 use super::service::Service;
 use crate::runtime::env::BoxFuture;
+use crate::runtime::env::simulated::disk::Image;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 /// The time within which a healthy majority must serve.
 const FAILOVER: Duration = Duration::from_secs(40);
+
+/// The time for which a member stays away. A backoff without a limit would then exceed [`RETURN`].
+const ABSENCE: Duration = Duration::from_secs(90);
+
+/// The time within which a member that has missed nothing is ready again, after the end of a partition.
+const RETURN: Duration = Duration::from_secs(15);
 
 /// The impairments of a minority that the others must tolerate.
 const OUTAGES: [Impairment; 10] = [
@@ -33,6 +41,7 @@ impl<S: Service> Target<S> {
     pub async fn exercise(&mut self, exercise: Exercise) {
         match exercise {
             Exercise::Outage => self.outage().await,
+            Exercise::LongAbsence => self.stay_away().await,
             Exercise::RollingRestart => self.restart_in_turn().await,
             Exercise::ReplaceMachines => {
                 // Under an orchestrator, the later rounds reuse IDs in most runs.
@@ -42,6 +51,9 @@ impl<S: Service> Target<S> {
             Exercise::StartTwice => self.start_twice().await,
             Exercise::OldCopy => self.return_to_recent_copy().await,
             Exercise::MissedChanges => self.miss_changes().await,
+            Exercise::Calm => self.stay_calm().await,
+            Exercise::FullVolumes => self.restart_on_full_volumes().await,
+            Exercise::EmptyVolumes => self.start_without_volumes().await,
             Exercise::OfService => S::exercise(self).await,
             Exercise::Restore => unreachable!("it replaces the cluster"),
         }
@@ -86,6 +98,16 @@ impl<S: Service> Target<S> {
         cluster.finish_steps().await;
     }
 
+    async fn stay_away(&mut self) {
+        let cluster = self.cluster.clone();
+        let quiet = cluster.quiet().await;
+        self.id = self.pick(&cluster.those(Member::is_healthy));
+        self.impair(Impairment::Isolated, format!("for {ABSENCE:?}"), sleep(ABSENCE)).await;
+        let returned = timeout(RETURN, self.await_readiness(self.id, "a long partition")).await;
+        cluster.run.check(returned.map_err(|_| format!("a member is slow to return: {}", cluster.name(self.id))));
+        drop(quiet);
+    }
+
     /// Returns the cluster that has the data afterwards.
     pub async fn restore(&mut self) -> Arc<Cluster<S>> {
         S::back_up(self).await;
@@ -94,8 +116,14 @@ impl<S: Service> Target<S> {
             self.id = self.random.below(successor.size());
             self.cluster = successor;
             if self.one_in(2) {
-                let mistake = self.pick(&[Mistake::Restore, Mistake::DamagedBackup]);
+                let mistake = self.pick(&[Mistake::Restore, Mistake::OtherBackup, Mistake::DamagedBackup]);
                 self.make_mistake(mistake).await;
+            } else if self.one_in(2) {
+                self.disturb(Protocol::Restore);
+                self.cluster.finish_steps().await;
+            } else {
+                self.must_recover("a restore").await;
+                self.mount_earlier_volume().await;
             }
         }
         self.cluster.clone()
@@ -104,24 +132,63 @@ impl<S: Service> Target<S> {
     async fn restart_in_turn(&mut self) {
         for id in self.cluster.those(Member::is_healthy) {
             self.on(id).restart().await;
-            self.must_recover("a restart").await;
+            self.await_readiness(id, "a restart").await;
         }
     }
 
     async fn replace_machines(&mut self, rounds: usize) {
-        let is_orchestrated = self.cluster.service.is_orchestrated();
         for _ in 0..rounds {
             let members = self.cluster.those(Member::is_healthy);
             for id in &members {
-                let target = self.on(*id);
-                if is_orchestrated && members.len() >= 3 {
-                    target.wipe();
-                } else if !is_orchestrated && target.grow() {
-                    self.must_recover("an addition").await;
-                    target.shrink();
-                }
-                self.must_recover("a replacement").await;
+                self.on(*id).replace_as_orchestrator(members.len(), |_| {}).await;
             }
+            self.must_recover("a replacement").await;
+        }
+    }
+
+    /// Replaces the machine of one of `count` members, and goes on as soon as the product reports that it may. Returns
+    /// the member that runs in its place, which `prepare` gets before its first start.
+    pub async fn replace_as_orchestrator(&self, count: usize, prepare: impl FnOnce(&mut Member<S::Handle>)) -> usize {
+        let cluster = &self.cluster;
+        let is_orchestrated = cluster.service.is_orchestrated();
+        if is_orchestrated && count >= 3 {
+            self.member(prepare);
+            self.wipe();
+            self.await_readiness(self.id, "a replacement").await;
+        } else if !is_orchestrated && self.grow() {
+            let new = cluster.size() - 1;
+            cluster.member(new, prepare);
+            self.await_readiness(new, "an addition").await;
+            self.note("remove");
+            self.member(|member| member.is_wanted = false);
+            let is_removed = || async { self.member(|it| it.is_removed.then_some(()).ok_or(it.obstacle.clone())) };
+            cluster.run.check(within(RECOVERY, is_removed).await.map_err(|error| format!("a removal fails: {error}")));
+            return new;
+        }
+        self.id
+    }
+
+    pub async fn await_readiness(&self, id: usize, event: &str) {
+        let ready = within(RECOVERY, || S::is_ready(&self.cluster, id)).await;
+        self.cluster.run.check(ready.map_err(|error| format!("the cluster does not survive {event}: {error}")));
+    }
+
+    /// The volumes are not mounted. The empty directories must not found a cluster, nor restore one.
+    async fn start_without_volumes(&mut self) {
+        let cluster = self.cluster.clone();
+        let members = cluster.those(|member| !member.is_retired);
+        cluster.run.note("start all members without their volumes");
+        for id in &members {
+            cluster.member(*id, |member| member.wrong_volume = Some(Image::new()));
+            self.on(*id).restart_with(Some(Mistake::Volume));
+        }
+        sleep(FAILOVER / 2).await;
+        let id = self.pick(&members);
+        if cluster.probe(&[id]).await.is_ok() {
+            cluster.run.fail(format!("empty directories have founded a cluster: {} serves", cluster.name(id)));
+        }
+        for id in members {
+            self.on(id).restart_with(None);
         }
     }
 

@@ -20,6 +20,8 @@ impl<S: Service> Cluster<S> {
             sleep(self.run.world.up_to(Duration::from_secs(5))).await;
         }
         let founders = self.service.founders();
+        // The founder that has the permit, and the number of its volume.
+        let mut permitted = None;
         loop {
             (0..founders).for_each(|id| self.note_admission(id));
             if self.was_founded.load(Relaxed) {
@@ -30,7 +32,12 @@ impl<S: Service> Cluster<S> {
             if !(0..founders).any(|id| self.can_invite(id))
                 && let Some(id) = self.run.pick(&candidates)
             {
-                self.init(id).await;
+                let is_kept = |(id, volume)| self.member(id, |it| it.is_wanted && it.new_volumes == volume);
+                if let Some((id, _)) = permitted.filter(|permitted| is_kept(*permitted)) {
+                    self.run.fail(format!("a permit is lost before the founding: on {}", self.name(id)));
+                }
+                let volume = self.member(id, |member| member.new_volumes);
+                permitted = self.init(id).await.then_some((id, volume));
             }
             sleep(RETRY).await;
         }
@@ -53,9 +60,22 @@ impl<S: Service> Cluster<S> {
         self.was_split.load(Relaxed) || has_lost_volume && ids.len() > 1 && !self.service.is_orchestrated()
     }
 
+    /// Fails unless the founding has left these members with one ID for the cluster, and without a permit.
+    pub(super) fn check_founding(&self, members: &[usize]) -> Result<(), String> {
+        let ids = BTreeSet::from_iter(members.iter().filter_map(|id| self.read_record(*id)?.cluster));
+        match members.iter().find(|id| self.has_permit(**id)) {
+            Some(id) => Err(format!("{} could found another cluster", self.name(*id))),
+            None if ids.len() > 1 && !self.has_several_ids() => Err(format!("it has the IDs {ids:?}")),
+            None => Ok(()),
+        }
+    }
+
+    fn has_permit(&self, id: usize) -> bool {
+        fs::exists(&self.directory(id).join(PERMIT))
+    }
+
     fn can_invite(&self, id: usize) -> bool {
-        let has_permit = fs::exists(&self.directory(id).join(PERMIT));
-        has_permit || self.read_record(id).is_some_and(|record| !record.stores.is_empty())
+        self.has_permit(id) || self.read_record(id).is_some_and(|record| !record.stores.is_empty())
     }
 
     fn read_record(&self, id: usize) -> Option<Record> {
@@ -63,12 +83,28 @@ impl<S: Service> Cluster<S> {
     }
 
     /// A failure is harmless: the permit is then missing, and the operator tries again.
-    async fn init(&self, id: usize) {
+    async fn init(&self, id: usize) -> bool {
         self.run.note(format!("init {}", self.name(id)));
         self.was_initialized.store(true, Relaxed);
         let directory = self.directory(id);
         let process = self.run.start(self.machine(id));
-        process.run(Box::pin(blocking(move || init(directory)))).await;
+        let result = process.run(Box::pin(blocking(move || init(directory)))).await;
+        process.terminate().await;
+        matches!(result, Some(Ok(Ok(()))))
+    }
+
+    /// The directory of a member must be refused, or it would found a cluster once it has lost its data.
+    pub(super) async fn init_again(&self, id: usize) {
+        self.run.note(format!("init {} again", self.name(id)));
+        let directory = self.directory(id);
+        let is_accepted = move || {
+            let record = Record::read(&directory.join(S::RECORD)).ok().flatten();
+            record.is_some_and(|record| record.stage > Stage::Waiting) && init(directory).is_ok()
+        };
+        let process = self.run.start(self.machine(id));
+        if let Some(Ok(true)) = process.run(Box::pin(blocking(is_accepted))).await {
+            self.run.fail(format!("a member is initialized again: {}", self.name(id)));
+        }
         process.terminate().await;
     }
 }

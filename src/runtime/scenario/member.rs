@@ -2,16 +2,18 @@
 
 use super::cluster::{Cluster, MACHINES};
 use super::mistakes::Mistake;
+use super::replica::MACHINE;
 use super::service::{Exit, Service};
 use super::settings;
 use crate::runtime::codec::Encoding;
-use crate::runtime::env::lock;
 use crate::runtime::env::simulated::{Faults, Process, disk::Image};
+use crate::runtime::env::{fs, lock};
 use crate::runtime::node::Config;
+use crate::runtime::store::disk::sync_parent;
 use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 pub(super) struct Member<H> {
     pub process: Option<Process>,
@@ -27,6 +29,8 @@ pub(super) struct Member<H> {
     pub is_retired: bool,
     /// Whether its restart is postponed.
     pub stays_down: bool,
+    /// Whether the operator has asked its present process to shut down.
+    pub is_stopping: bool,
     pub has_served: bool,
     /// Whether it has lost its volume, and not served since. Only then may it report lost state.
     pub is_damaged: bool,
@@ -40,9 +44,15 @@ pub(super) struct Member<H> {
     /// Whether it is started with the next release.
     pub is_upgraded: bool,
     pub was_upgraded: bool,
+    /// Whether it was started with the next release, and has not served with the old one since.
+    pub may_support_upgrade: bool,
+    /// The number of times that another volume has taken the place of its own.
+    pub new_volumes: usize,
     pub starts: u64,
     /// The number of times that it has moved to another host name.
     pub moves: usize,
+    /// Whether the operator has added the later members to the options of this founder.
+    pub lists_everyone: bool,
     /// The last error of its addition or removal.
     pub obstacle: String,
     /// The last error with which it has stopped.
@@ -51,7 +61,7 @@ pub(super) struct Member<H> {
     next_volume: Option<Image>,
     /// The files that replace their namesakes before the next start.
     pub old_files: Image,
-    /// What is mounted instead of its volume, during [`Mistake::Volume`].
+    /// What is mounted instead of its volume, during [`Mistake::Volume`] and [`Mistake::EarlierVolume`].
     pub wrong_volume: Option<Image>,
     pub mistake: Option<Mistake>,
 }
@@ -68,6 +78,7 @@ impl<H> Member<H> {
             is_unconfirmed: false,
             is_retired: false,
             stays_down: false,
+            is_stopping: false,
             has_served: false,
             is_damaged: false,
             losses: 0,
@@ -76,8 +87,11 @@ impl<H> Member<H> {
             is_diverged: false,
             is_upgraded: false,
             was_upgraded: false,
+            may_support_upgrade: false,
+            new_volumes: 0,
             starts: 0,
             moves: 0,
+            lists_everyone: false,
             obstacle: String::new(),
             last_error: String::new(),
             next_volume: None,
@@ -94,6 +108,11 @@ impl<H> Member<H> {
     /// Returns whether its volume has everything that it has stored.
     pub fn is_intact(&self) -> bool {
         !self.is_damaged && self.corrupted_in_start.is_none()
+    }
+
+    /// Returns whether it runs on old data. It may then answer wrongly, until a peer reaches it.
+    pub fn is_stale(&self) -> bool {
+        self.is_old_copy || self.mistake == Some(Mistake::EarlierVolume)
     }
 
     pub fn kill(&mut self) {
@@ -135,6 +154,7 @@ pub(super) async fn supervise<S: Service>(cluster: Arc<Cluster<S>>, id: usize) {
         }
         if let Some(image) = cluster.member(id, |member| member.next_volume.take()) {
             cluster.note_admission(id);
+            cluster.member(id, |member| member.new_volumes += 1);
             lock(&run.world.disk).replace(machine, image);
         }
         if cluster.member(id, |member| member.is_retired) {
@@ -153,12 +173,18 @@ async fn run_process<S: Service>(cluster: &Arc<Cluster<S>>, id: usize) {
     let (mistake, wrong_volume) = cluster.member(id, |member| {
         member.process = Some(process.clone());
         member.starts += 1;
-        member.wrong_volume.take_if(|_| member.mistake != Some(Mistake::Volume));
+        member.is_stopping = false;
+        member.wrong_volume.take_if(|_| !matches!(member.mistake, Some(Mistake::Volume | Mistake::EarlierVolume)));
         (member.mistake.clone(), member.wrong_volume.clone())
     });
     let own_volume = wrong_volume.map(|wrong| lock(disk).swap(machine, wrong));
+    let started = Instant::now();
     let exit = process.run(Box::pin(serve(cluster.clone(), id, mistake.clone()))).await;
-    let exit = exit.filter(|_| !process.is_killed()).unwrap_or(Exit::Stopped);
+    let exit = exit.filter(|_| !process.is_killed());
+    if matches!(exit, Some(Exit::Stopped)) && !cluster.member(id, |member| member.is_stopping) {
+        cluster.run.fail(format!("a healthy node stopped: {} has shut down by itself", cluster.name(id)));
+    }
+    let exit = exit.unwrap_or(Exit::Stopped);
     process.terminate().await;
     cluster.member(id, |member| member.handle = None);
     if let Some(own) = own_volume {
@@ -170,7 +196,7 @@ async fn run_process<S: Service>(cluster: &Arc<Cluster<S>>, id: usize) {
         cluster.run.note(format!("reboot {}", cluster.name(id)));
         cluster.run.world.faults(machine, Faults::cut_power);
     }
-    on_exit(cluster, id, exit, mistake);
+    on_exit(cluster, id, exit, mistake, started);
 }
 
 async fn serve<S: Service>(cluster: Arc<Cluster<S>>, id: usize, mistake: Option<Mistake>) -> Exit {
@@ -193,9 +219,10 @@ async fn serve<S: Service>(cluster: Arc<Cluster<S>>, id: usize, mistake: Option<
 /// A founder keeps its first list. That of a later member may have removed members, and one that is only planned.
 pub(super) fn config<S: Service>(cluster: &Cluster<S>, id: usize) -> Config {
     let founders = cluster.service.founders();
-    let listed = if id < founders { founders } else { MACHINES.min(cluster.size() + cluster.run.world.below(2)) };
+    let is_first_list = id < founders && !cluster.member(id, |member| member.lists_everyone);
+    let listed = if is_first_list { founders } else { MACHINES.min(cluster.size() + cluster.run.world.below(2)) };
     let address =
-        |other| if id < founders && other != id { cluster.first_address(other) } else { cluster.address(other) };
+        |other| if is_first_list && other != id { cluster.first_address(other) } else { cluster.address(other) };
     let mut config = Config::new(id, (0..S::ADDRESSES.unwrap_or(listed)).map(address));
     if id >= founders && S::ADDRESSES.is_none() && cluster.run.one_in(2) {
         let removed = cluster.those(|member| member.is_removed).into_iter().filter(|other| *other != id);
@@ -209,13 +236,15 @@ pub(super) fn config<S: Service>(cluster: &Cluster<S>, id: usize) -> Config {
     config
 }
 
-fn on_exit<S: Service>(cluster: &Arc<Cluster<S>>, id: usize, exit: Exit, mistake: Option<Mistake>) {
+fn on_exit<S: Service>(cluster: &Arc<Cluster<S>>, id: usize, exit: Exit, mistake: Option<Mistake>, started: Instant) {
     let run = &cluster.run;
     let name = cluster.name(id);
     let machine = cluster.machine(id);
     let (is_wanted, is_damaged, is_corrupt) =
         cluster.member(id, |member| (member.is_wanted, member.is_damaged, member.corrupted_in_start.is_some()));
-    let has_failed = run.world.faults(machine, |faults| faults.has_failed);
+    // A fault explains only the end of the process that it has hit.
+    let has_failed = run.world.faults(machine, |faults| faults.failed_at >= Some(started));
+    let was_full = run.world.faults(machine, |faults| faults.full_at >= Some(started));
     if let Exit::Failed(error) | Exit::LostState(error) | Exit::Unavailable(error) = &exit {
         cluster.member(id, |member| member.last_error.clone_from(error));
     }
@@ -225,6 +254,11 @@ fn on_exit<S: Service>(cluster: &Arc<Cluster<S>>, id: usize, exit: Exit, mistake
         Exit::Failed(error) if error.contains("if its ID was a mistake, empty") => {
             run.note(format!("empty the volume of {name}, as its error advises"));
             cluster.member(id, |member| member.replace_volume(Image::new()));
+        }
+        Exit::Failed(error) if error.contains("if an earlier attempt has filled it, delete its files") => {
+            run.note(format!("delete the state machine of {name}, as its error advises"));
+            let file = cluster.directory(id).with_file_name(MACHINE);
+            fs::remove_file(&file).and_then(|()| sync_parent(&file)).expect("the operator's machine has no faults");
         }
         Exit::Removed if is_damaged && cluster.service.is_orchestrated() => {
             // The copy is of a replica that has been replaced since. Its error asks for an empty directory.
@@ -239,7 +273,7 @@ fn on_exit<S: Service>(cluster: &Arc<Cluster<S>>, id: usize, exit: Exit, mistake
         }
         Exit::Diverged(evidence) => run.fail(format!("a healthy node stopped: {name}: {evidence}")),
         Exit::Outdated(_) if cluster.service.may_need_next_release() => cluster.member(id, |it| it.is_upgraded = true),
-        Exit::Failed(error) if error.contains(&ErrorKind::StorageFull.to_string()) => {}
+        Exit::Failed(error) if was_full && error.contains(&ErrorKind::StorageFull.to_string()) => {}
         Exit::Failed(error) if has_failed && error.contains(Faults::DISK_ERROR) => {}
         Exit::Failed(error) | Exit::LostState(error) | Exit::Outdated(error) if is_corrupt => {
             run.note(format!("{name} reports the damage: {error}"));

@@ -3,14 +3,15 @@
 //! Each must be harmless, or be refused before it does harm. The conditions here leave out only the mistakes that
 //! `docs/assurance/runtime-simulation.md` lists as undetectable.
 
-use super::cluster::Cluster;
+use super::cluster::{Cluster, MACHINES};
 use super::member::Member;
 use super::operator::Target;
 use super::plan::Impairment;
 use super::replica::MACHINE;
 use super::service::Service;
 use crate::runtime::env::lock;
-use crate::runtime::env::simulated::disk::Image;
+use crate::runtime::env::simulated::disk::{self, Image};
+use crate::runtime::host::{Record, Stage};
 use crate::runtime::node::Config;
 use std::sync::Arc;
 
@@ -35,10 +36,14 @@ pub(super) enum Mistake {
     Application,
     /// The option `restore` is missing in a restored cluster, or names a backup in another.
     Restore,
+    /// The option `restore` names another backup than it does on the other founders.
+    OtherBackup,
     /// The backup to restore has a flipped bit, or is truncated.
     DamagedBackup,
     /// An empty volume, or a copy of another member's, is mounted instead of its own.
     Volume,
+    /// The volume that had its ID in an earlier cluster is mounted instead of its own.
+    EarlierVolume,
 }
 
 impl Mistake {
@@ -138,6 +143,9 @@ impl<S: Service> Target<S> {
         if !is_sound(self.id) || !is_sound(other) || !S::tolerates_loss(&cluster, self.id) {
             return;
         }
+        if cluster.number > 0 && self.one_in(2) {
+            return self.mount_earlier_volume().await;
+        }
         let wrong = if other == self.id { Image::new() } else { self.copy_volume(other) };
         // Under an orchestrator, an empty volume is a replacement.
         if wrong.is_empty() && cluster.service.is_orchestrated() {
@@ -155,6 +163,21 @@ impl<S: Service> Target<S> {
             |peer| peer != self.id && cluster.known_storage(peer, self.id).is_some_and(|it| Some(it) != own_storage);
         if (0..cluster.size()).any(is_misled) {
             self.member(Member::lose_volume);
+        }
+    }
+
+    /// The cluster has the same name, and may be the one that this one was restored from.
+    pub async fn mount_earlier_volume(&mut self) {
+        let cluster = self.cluster.clone();
+        let earlier = self.machine() - MACHINES * (1 + self.random.below(cluster.number));
+        let record = Record::read(&disk::volume(earlier).join("data").join(S::RECORD)).ok().flatten();
+        // Storage that was never admitted is as good as an empty volume.
+        if record.is_some_and(|record| record.stage == Stage::Admitted) {
+            let wrong = lock(&cluster.run.world.disk).copy(earlier);
+            self.member(|member| member.wrong_volume = Some(wrong));
+            self.restart_with(Some(Mistake::EarlierVolume));
+            self.last("mount the volume of an earlier cluster on").await;
+            self.restart_with(None);
         }
     }
 
@@ -195,6 +218,7 @@ impl<S: Service> Target<S> {
             Mistake::Spelling,
             Mistake::Application,
             Mistake::Restore,
+            Mistake::OtherBackup,
             Mistake::DamagedBackup,
         ];
         let mistake = self.pick(&mistakes);
@@ -256,7 +280,7 @@ impl<S: Service> Target<S> {
         }
     }
 
-    fn restart_with(&self, mistake: Option<Mistake>) {
+    pub fn restart_with(&self, mistake: Option<Mistake>) {
         self.member(|member| {
             member.mistake = mistake;
             member.kill();

@@ -28,7 +28,9 @@
 //! # }
 //! ```
 
+mod aimed;
 mod backups;
+mod calm;
 mod cluster;
 mod deployment;
 mod dynamo;
@@ -39,6 +41,7 @@ mod locks;
 mod member;
 mod mistakes;
 mod operator;
+mod outcomes;
 mod plan;
 mod replica;
 mod run;

@@ -1,5 +1,6 @@
 //! Carries out a plan, and checks that the cluster recovers.
 
+use super::aimed::Protocol;
 use super::cluster::{Cluster, MACHINES};
 use super::member::Member;
 use super::plan::{Action, Exercise, Plan};
@@ -28,7 +29,13 @@ pub(super) async fn operate<S: Service>(service: S, run: Arc<Run>, plan: Plan) {
         sleep_until(start + step.time).await;
         let Some(target) = Target::choose(&cluster, step.seed) else { continue };
         match step.kind {
-            Action::Rebuild if run.clusters() < MAX_CLUSTERS => cluster = rebuild(&cluster).await.unwrap_or(cluster),
+            Action::Rebuild if run.clusters() < MAX_CLUSTERS => {
+                let Some(successor) = rebuild(&cluster).await else { continue };
+                cluster = successor;
+                if let Some(target) = Target::choose(&cluster, step.seed) {
+                    cluster.start_step(target.perform(Action::AimAt(Protocol::Restore)));
+                }
+            }
             Action::ForeignCluster => {
                 let foreign = foreign.get_or_insert_with(|| Cluster::found(&run, cluster.service.unrelated(), 1));
                 foreign.start_step(target.misdirect(foreign.clone()));
@@ -39,6 +46,10 @@ pub(super) async fn operate<S: Service>(service: S, run: Arc<Run>, plan: Plan) {
     cluster.finish_steps().await;
     run.end_faults();
     let mut verdict = cluster.recover().await;
+    if verdict.is_err() && !cluster.those(|member| member.is_unconfirmed).is_empty() {
+        cluster.edit_addresses();
+        verdict = cluster.recover().await;
+    }
     if verdict.is_err()
         && cluster.is_beyond_repair()
         && let Some(successor) = rebuild(&cluster).await
@@ -129,6 +140,11 @@ impl<S: Service> Target<S> {
             Action::Deploy => S::deploy(&cluster, self.id, true).await,
             Action::RollBack => S::deploy(&cluster, self.id, false).await,
             Action::DeployEverywhere => self.deploy_everywhere().await,
+            Action::Confirm => S::confirm(&mut self).await,
+            Action::BackUp => S::back_up(&mut self).await,
+            Action::InitAgain => cluster.init_again(self.id).await,
+            Action::DateAhead => S::set_date_ahead(&mut self).await,
+            Action::AimAt(protocol) => self.aim_at(protocol).await,
             Action::Maintain if self.one_in(3) => S::back_up(&mut self).await,
             Action::Maintain => S::maintain(&mut self).await,
             Action::Reconfigure => S::reconfigure(&mut self).await,
@@ -175,9 +191,9 @@ impl<S: Service> Target<S> {
     }
 
     pub async fn restart(&self) {
-        if let Some(handle) = self.handle() {
+        if self.handle().is_some() {
             self.note("restart");
-            S::shutdown(&handle).await;
+            self.cluster.shut_down(self.id).await;
         }
     }
 
@@ -189,7 +205,7 @@ impl<S: Service> Target<S> {
         }
         for _ in 0..calls {
             let cluster = self.cluster.clone();
-            self.cluster.start_client(async move { S::call(&cluster).await });
+            self.cluster.start_client(async move { cluster.take_turn().await });
         }
     }
 

@@ -1,10 +1,14 @@
 //! The faults and the operator's actions of a run. They are drawn in advance, so that a failure can be shrunk.
 
+use super::aimed::Protocol;
 use crate::random::Random;
 use std::time::Duration;
 
 const STEPS: usize = 32;
-const EXERCISES: usize = 5;
+const EXERCISES: usize = 6;
+
+/// The number of steps that are made a second time.
+const REPEATED: usize = 4;
 
 #[derive(Clone)]
 pub(super) struct Plan {
@@ -60,6 +64,14 @@ pub(super) enum Action {
     /// Does that on all members, and soon rolls back some.
     DeployEverywhere,
     RollBack,
+    /// Confirms the next version, whether or not all members run it.
+    Confirm,
+    BackUp,
+    /// Calls `init` on a member of a cluster that exists.
+    InitAgain,
+    DateAhead,
+    /// Sets faults at the steps of a protocol, and makes the cluster run it.
+    AimAt(Protocol),
 }
 
 /// A fault of one machine that lasts until the operator ends it.
@@ -86,6 +98,8 @@ pub(super) enum Impairment {
 pub(super) enum Exercise {
     /// The majority must serve while a minority is impaired.
     Outage,
+    /// A member must be back soon, however long it was away.
+    LongAbsence,
     /// The cluster must serve after each member is restarted in turn.
     RollingRestart,
     /// Every machine is replaced in turn, with its disk.
@@ -98,12 +112,18 @@ pub(super) enum Exercise {
     OldCopy,
     /// A member must catch up with changes of the members that it has missed.
     MissedChanges,
+    /// Without a fault, no call may fail and nothing may start again.
+    Calm,
+    /// All members must start on volumes that are just large enough.
+    FullVolumes,
+    /// No cluster may arise if all members start without their volumes.
+    EmptyVolumes,
     /// One of the service's own exercises.
     OfService,
 }
 
 /// Each action with its weight.
-const ACTIONS: [(Action, usize); 38] = [
+const ACTIONS: [(Action, usize); 43] = [
     (Action::Restart, 3),
     (Action::Kill, 3),
     (Action::PowerLoss, 3),
@@ -142,17 +162,35 @@ const ACTIONS: [(Action, usize); 38] = [
     (Action::Maintain, 6),
     (Action::Reconfigure, 3),
     (Action::Rebuild, 1),
+    (Action::InitAgain, 1),
+    (Action::DateAhead, 3),
+    (Action::AimAt(Protocol::Start), 2),
+    (Action::AimAt(Protocol::Replacement), 4),
+    (Action::AimAt(Protocol::Transfer), 2),
 ];
 
-const WEIGHTED_EXERCISES: [(Exercise, usize); 8] = [
-    (Exercise::Outage, 7),
+/// The further actions of a service with two releases.
+const DEPLOYMENTS: [(Action, usize); 5] = [
+    (Action::Deploy, 8),
+    (Action::RollBack, 6),
+    (Action::DeployEverywhere, 1),
+    (Action::AimAt(Protocol::Upgrade), 1),
+    (Action::Confirm, 2),
+];
+
+const WEIGHTED_EXERCISES: [(Exercise, usize); 12] = [
+    (Exercise::Outage, 6),
+    (Exercise::LongAbsence, 1),
     (Exercise::OldCopy, 1),
     (Exercise::MissedChanges, 2),
     (Exercise::RollingRestart, 1),
-    (Exercise::ReplaceMachines, 1),
-    (Exercise::Restore, 2),
+    (Exercise::ReplaceMachines, 2),
+    (Exercise::Restore, 4),
     (Exercise::StartTwice, 1),
-    (Exercise::OfService, 9),
+    (Exercise::Calm, 3),
+    (Exercise::FullVolumes, 1),
+    (Exercise::EmptyVolumes, 1),
+    (Exercise::OfService, 11),
 ];
 
 impl Plan {
@@ -170,16 +208,37 @@ impl Plan {
             steps.push(Step::draw(time, &actions, &mut random));
         }
         if deploys {
-            let deployments = weighted([(Action::DeployEverywhere, 1), (Action::RollBack, 3), (Action::Deploy, 4)]);
+            let deployments = weighted(DEPLOYMENTS);
             for _ in 0..STEPS / 3 {
                 steps.push(Step::draw(steps[random.below(STEPS)].time, &deployments, &mut random));
             }
+            // Otherwise most versions would take effect only after the faults.
+            steps.push(Step::draw(time, &[Action::AimAt(Protocol::Upgrade)], &mut random));
         }
         // Random steps rarely wipe a founder that has met some of the others, but not all.
         if random.below(8) == 0 {
             let time = Duration::from_millis(random.below(8000) as u64);
             steps.push(Step::draw(Duration::ZERO, &[Action::Impair(Impairment::Down)], &mut random));
             steps.push(Step::draw(time, &[Action::Wipe], &mut random));
+        }
+        if random.below(4) == 0 {
+            steps.push(Step::draw(Duration::ZERO, &[Action::AimAt(Protocol::Founding)], &mut random));
+        }
+        if random.below(3) == 0 {
+            let time = steps[random.below(STEPS)].time;
+            steps.push(Step::draw(time, &[Action::AimAt(Protocol::Replacement)], &mut random));
+        }
+        // Random steps rarely restore a backup while other faults go on.
+        if random.below(6) == 0 {
+            let time = steps[STEPS / 4 + random.below(STEPS / 2)].time;
+            steps.push(Step::draw(time, &[Action::BackUp], &mut random));
+            steps.push(Step::draw(time + Duration::from_secs(2), &[Action::Rebuild], &mut random));
+        }
+        // An operator who sees no result does the same again, while the first attempt may still run.
+        for _ in 0..REPEATED {
+            let step = steps[random.below(steps.len())];
+            let longest = [1, 50, 5000][random.below(3)];
+            steps.push(Step { time: step.time + Duration::from_millis(random.below(longest) as u64), ..step });
         }
         steps.sort_by_key(|step| step.time);
         let kinds = weighted(WEIGHTED_EXERCISES);

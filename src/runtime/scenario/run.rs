@@ -1,9 +1,11 @@
 //! One simulated run, and its report.
 
 use super::cluster::DELAY;
+use super::outcomes::Outcome;
 use crate::runtime::codec::Encoding;
 use crate::runtime::env::simulated::{Faults, Process, World};
 use crate::runtime::env::{BoxFuture, Tunable, lock};
+use std::collections::BTreeMap;
 use std::fmt::{self, Display};
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
@@ -22,6 +24,9 @@ const MAX_FAILURE: usize = 1000;
 /// The most by which a clock runs fast. Locks allow a tenth.
 pub(super) const DRIFT_PERCENT: Tunable<u32> = Tunable::new("clock drift in percent", 0, 10..=10);
 
+/// The most by which the date of a healthy machine is behind.
+pub(super) const MAX_DATE_LAG: Duration = Duration::from_secs(600);
+
 /// The result of a simulated run. Reports are equal if the runs had the same steps, packets and writes. `Display`
 /// lists the faults and the operator's actions.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,6 +38,7 @@ pub struct Report {
     tuning: Vec<String>,
     elapsed: Duration,
     acknowledged: u64,
+    outcomes: BTreeMap<Outcome, u64>,
     trace: u32,
 }
 
@@ -50,6 +56,13 @@ impl Report {
     /// Returns the number of writes that were acknowledged.
     pub fn acknowledged(&self) -> u64 {
         self.acknowledged
+    }
+
+    /// Returns how often each call of a replica has succeeded or returned each of its errors, and how often a fault has
+    /// struck at each step of a protocol. The names are like `Propose: Unknown` and `fault at JoinCommitted`. What has
+    /// never happened is listed with 0.
+    pub fn outcomes(&self) -> impl Iterator<Item = (String, u64)> {
+        self.outcomes.iter().map(|(outcome, count)| (outcome.to_string(), *count))
     }
 
     /// Returns the failure without its details.
@@ -73,6 +86,8 @@ pub(super) struct Run {
     pub world: Arc<World>,
     /// Whether the first part of the run still goes on, in which faults strike at any time.
     has_faults: AtomicBool,
+    /// Whether a machine whose date is ahead may have been the only voter.
+    pub may_believe_wrong_date: AtomicBool,
     clusters: AtomicUsize,
     /// The number of calls that bursts have started.
     burst_calls: AtomicUsize,
@@ -80,6 +95,7 @@ pub(super) struct Run {
     conversion: Option<Instant>,
     numbers: AtomicU64,
     acknowledged: AtomicU64,
+    outcomes: Mutex<BTreeMap<Outcome, u64>>,
     events: Mutex<Vec<String>>,
     processes: Mutex<Vec<Process>>,
 }
@@ -96,11 +112,13 @@ impl Run {
         let run = Arc::new(Run {
             world,
             has_faults: true.into(),
+            may_believe_wrong_date: false.into(),
             clusters: 0.into(),
             burst_calls: 0.into(),
             conversion,
             numbers: 0.into(),
             acknowledged: 0.into(),
+            outcomes: Mutex::new(Outcome::all().into_iter().map(|outcome| (outcome, 0)).collect()),
             events: Mutex::default(),
             processes: Mutex::default(),
         });
@@ -134,7 +152,7 @@ impl Run {
             disk_delay: DELAY,
             network_delay: DELAY,
             drift_percent: if self.one_in(2) { DRIFT_PERCENT.get() } else { 0 },
-            date_lag: self.world.up_to(Duration::from_secs(600)),
+            date_lag: self.world.up_to(MAX_DATE_LAG),
             ..Faults::default()
         }
     }
@@ -188,6 +206,10 @@ impl Run {
         self.acknowledged.fetch_add(1, Relaxed);
     }
 
+    pub fn count(&self, outcome: Outcome) {
+        *lock(&self.outcomes).entry(outcome).or_default() += 1;
+    }
+
     pub fn one_in(&self, odds: usize) -> bool {
         self.world.below(odds) == 0
     }
@@ -217,6 +239,7 @@ impl Run {
             tuning: self.world.tuning.describe(),
             elapsed: self.world.elapsed(),
             acknowledged: self.acknowledged.load(Relaxed),
+            outcomes: lock(&self.outcomes).clone(),
             trace: self.world.trace(),
         }
     }

@@ -6,6 +6,7 @@ use super::operator::Target;
 use crate::runtime::node::Config;
 use crate::runtime::{node, replica};
 use std::fmt::Display;
+use std::sync::Arc;
 
 /// The settings and the oracle of one cluster. `Display` describes the settings.
 pub(super) trait Service: Display + Sized + Send + Sync + 'static {
@@ -53,6 +54,10 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
         false
     }
 
+    fn term(_handle: &Self::Handle) -> u64 {
+        0
+    }
+
     /// Returns another cluster with the same settings.
     fn unrelated(&self) -> Self;
 
@@ -70,7 +75,7 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
     ) -> impl Future<Output = Result<Self::Handle, Exit>> + Send;
 
     /// Runs in the process of member `id` until that stops.
-    fn watch(cluster: &Cluster<Self>, id: usize, handle: &Self::Handle) -> impl Future<Output = Exit> + Send;
+    fn watch(cluster: &Arc<Cluster<Self>>, id: usize, handle: &Self::Handle) -> impl Future<Output = Exit> + Send;
 
     fn shutdown(handle: &Self::Handle) -> impl Future<Output = ()> + Send;
 
@@ -79,6 +84,24 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
 
     /// Restarts a member with the next release of the application, or with the first, if the service has two.
     fn deploy(_cluster: &Cluster<Self>, _id: usize, _is_next: bool) -> impl Future<Output = ()> + Send {
+        async {}
+    }
+
+    fn confirm(_target: &mut Target<Self>) -> impl Future<Output = ()> + Send {
+        async {}
+    }
+
+    fn set_date_ahead(_target: &mut Target<Self>) -> impl Future<Output = ()> + Send {
+        async {}
+    }
+
+    /// Fails until a deployment may go on to the next member, by what this one reports.
+    fn is_ready(cluster: &Cluster<Self>, _id: usize) -> impl Future<Output = Result<(), String>> + Send {
+        cluster.check_recovery()
+    }
+
+    /// Checks a healthy cluster that has no calls.
+    fn check_at_rest(_cluster: &Cluster<Self>) -> impl Future<Output = ()> + Send {
         async {}
     }
 

@@ -3,7 +3,6 @@
 use super::Process;
 use super::content::Content;
 use super::disk::{ROOT, volume};
-use crate::random::Random;
 use crate::runtime::env::lock;
 use std::path::Path;
 
@@ -40,8 +39,7 @@ pub fn after_power_loss(
     {
         return None;
     }
-    let mut random = Random::new(world.random());
-    let image = lock(&world.disk).after_power_loss(process.machine(), &mut random);
+    let image = world.after_power_loss(process.machine());
     lock(&world.disk).replace(AUDITOR, image);
     Some(Process::start(world, AUDITOR).enter(|| check(&volume(AUDITOR).join(relative))))
 }

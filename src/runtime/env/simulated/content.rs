@@ -85,11 +85,12 @@ impl Content {
         Some(offset)
     }
 
-    /// Returns the bytes after a power loss, which `may_tear` whole sectors that were being written.
-    pub fn after_power_loss(&self, may_tear: bool, random: &mut Random) -> Pages {
+    /// Returns the bytes after a power loss. It may tear any sector that was being written, except for the first
+    /// `atomic_sectors`.
+    pub fn after_power_loss(&self, atomic_sectors: usize, random: &mut Random) -> Pages {
         let mut image = self.reached(random);
-        if may_tear && random.below(2) == 0 {
-            self.tear(&mut image, random);
+        if random.below(2) == 0 {
+            self.tear(&mut image, atomic_sectors, random);
         }
         image
     }
@@ -114,10 +115,10 @@ impl Content {
     }
 
     /// Destroys some of the sectors that an unsynced write touches, including their bytes outside the write.
-    fn tear(&self, image: &mut Pages, random: &mut Random) {
+    fn tear(&self, image: &mut Pages, atomic_sectors: usize, random: &mut Random) {
         for change in &self.unsynced {
             let Change::Write(at, bytes) = change else { continue };
-            for sector in at / SECTOR..(at + bytes.len()).div_ceil(SECTOR) {
+            for sector in (at / SECTOR).max(atomic_sectors)..(at + bytes.len()).div_ceil(SECTOR) {
                 if random.below(2) == 0 {
                     image.write(sector * SECTOR, &[[0, 0xa5][random.below(2)]; SECTOR]);
                 }

@@ -13,7 +13,10 @@ pub(super) static ROOT: LazyLock<PathBuf> =
     LazyLock::new(|| std::path::absolute("/synod-sandbox").unwrap_or_else(|_| "/synod-sandbox".into()));
 
 /// Node storage rewrites the headers of this file in place, and needs a disk that writes their sectors atomically.
-const NEVER_TORN: &str = "synod.store";
+const STORE: &str = "synod.store";
+
+/// The sectors of those headers: the storage's own, and the database's.
+const HEADER_SECTORS: usize = 2;
 
 /// Returns the mount point of a machine's disk.
 pub fn volume(machine: usize) -> PathBuf {
@@ -78,12 +81,9 @@ impl Disk {
         }
     }
 
-    pub(super) fn lose_power(&mut self, machine: usize, random: &mut Random) {
-        self.replace(machine, self.after_power_loss(machine, random));
-    }
-
-    /// Each directory keeps some of its earliest unsynced updates, and each file some of its unsynced sectors.
-    pub(super) fn after_power_loss(&self, machine: usize, random: &mut Random) -> Image {
+    /// Each directory keeps some of its earliest unsynced updates, and each file some of its unsynced sectors. If the
+    /// machine `may_repair` its storage after a failed sync, it rewrites any sector of that in place.
+    pub(super) fn after_power_loss(&self, machine: usize, may_repair: bool, random: &mut Random) -> Image {
         let volume = volume(machine);
         let mut entries = self.durable.clone();
         let mut stopped = BTreeSet::new();
@@ -95,7 +95,18 @@ impl Disk {
                 apply(&mut entries, update);
             }
         }
-        image(&entries, machine, |path, content| content.after_power_loss(!path.ends_with(NEVER_TORN), random))
+        let of_store = if may_repair { usize::MAX } else { HEADER_SECTORS };
+        let atomic_sectors = |path: &Path| if path.ends_with(STORE) { of_store } else { 0 };
+        image(&entries, machine, |path, content| content.after_power_loss(atomic_sectors(path), random))
+    }
+
+    /// Returns the total length of the files in a directory, at any depth.
+    pub fn bytes_below(&self, directory: &Path) -> usize {
+        let length = |entry: &Entry| match entry {
+            Entry::Directory => 0,
+            Entry::File(inode) => lock(inode).content.image.len(),
+        };
+        self.entries.iter().filter(|(path, _)| path.starts_with(directory)).map(|(_, entry)| length(entry)).sum()
     }
 
     /// Returns whether a name is durable, and the content of its file satisfies `is_kept`.

@@ -11,10 +11,16 @@ pub struct Faults {
     pub sync_time: Duration,
     /// The longest further time that a sync takes.
     pub disk_delay: Duration,
-    /// The longest time that its packets take.
+    /// The number of syncs so far.
+    pub syncs: u64,
+    /// The time that each of its packets takes.
+    pub packet_time: Duration,
+    /// The longest further time that a packet takes.
     pub network_delay: Duration,
     /// The bytes that can be written before the disk is full.
     pub free_bytes: Option<usize>,
+    /// The size of the volume, which the lengths of its files cannot exceed.
+    pub capacity: Option<usize>,
     /// The number of writes after which the disk is full.
     pub full_after_writes: Option<usize>,
     /// The number of writes and syncs after which the process that makes the next one is killed.
@@ -25,8 +31,10 @@ pub struct Faults {
     pub loses_power: bool,
     /// The operation of the disk that fails once, and the number of such operations that succeed before.
     pub failing: Option<(Operation, usize)>,
-    /// Whether an operation has ever failed.
-    pub has_failed: bool,
+    /// The time at which an operation has last failed.
+    pub failed_at: Option<Instant>,
+    /// The time at which the disk has last refused something because it was full.
+    pub full_at: Option<Instant>,
     /// Whether one of its files may be damaged. Audits would blame the process for that.
     pub has_damaged_file: bool,
     /// The end of the paths that count for `free_bytes`, `crash_after_writes` and `failing`.
@@ -88,6 +96,12 @@ impl Faults {
         path.as_os_str().as_encoded_bytes().ends_with(self.path_suffix.as_bytes())
     }
 
+    /// Returns the error of a full disk.
+    pub(super) fn refuse(&mut self) -> io::Error {
+        self.full_at = Some(Instant::now());
+        io::ErrorKind::StorageFull.into()
+    }
+
     /// Counts an operation of the disk, and fails if it is the chosen one.
     pub(super) fn attempt(&mut self, operation: Operation, path: &Path) -> io::Result<()> {
         if self.failing.is_none() || !self.affects(path) {
@@ -96,7 +110,7 @@ impl Faults {
         match &mut self.failing {
             Some((chosen, 0)) if *chosen == operation => {
                 self.failing = None;
-                self.has_failed = true;
+                self.failed_at = Some(Instant::now());
                 return Err(io::Error::other(Self::DISK_ERROR));
             }
             Some((chosen, left)) if *chosen == operation => *left -= 1,

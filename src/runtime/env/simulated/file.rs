@@ -1,10 +1,10 @@
 //! The file operations of a simulated process, with the faults of its machine.
 
 use super::content::Change;
-use super::disk::{Disk, Entry, Inode, ROOT};
+use super::disk::{Disk, Entry, Inode, ROOT, volume};
 use super::faults::is_due;
 use super::pages::{PAGE, Pages};
-use super::{Operation, Process, thread};
+use super::{Faults, Operation, Process, thread};
 use crate::random::Random;
 use crate::runtime::env::lock;
 use redb::{BackendError, StorageBackend};
@@ -36,14 +36,21 @@ impl Process {
                 faults.free_bytes = Some(0);
             }
             if let Some(free) = faults.free_bytes.filter(|_| faults.affects(path)) {
-                faults.free_bytes = Some(free.checked_sub(bytes).ok_or(ErrorKind::StorageFull)?);
+                faults.free_bytes = Some(free.checked_sub(bytes).ok_or_else(|| faults.refuse())?);
             }
             faults.attempt(Operation::Write, path)
         })
     }
 
-    fn begin_growth(&self) -> io::Result<()> {
-        if self.faults(|faults| faults.cannot_grow) { Err(ErrorKind::StorageFull.into()) } else { Ok(()) }
+    fn begin_growth(&self, bytes: u64) -> io::Result<()> {
+        self.faults(|faults| if faults.cannot_grow { Err(faults.refuse()) } else { Ok(()) })?;
+        self.check_capacity(bytes)
+    }
+
+    fn check_capacity(&self, growth: u64) -> io::Result<()> {
+        let Some(capacity) = self.faults(|faults| faults.capacity) else { return Ok(()) };
+        let used = lock(&self.world().disk).bytes_below(&volume(self.machine()));
+        if used + growth as usize > capacity { Err(self.faults(Faults::refuse)) } else { Ok(()) }
     }
 
     fn begin_read(&self, path: &Path) -> io::Result<()> {
@@ -51,6 +58,7 @@ impl Process {
     }
 
     fn begin_sync(&self, path: &Path) -> io::Result<()> {
+        self.faults(|faults| faults.syncs += 1);
         thread::sleep(self.disk_delay());
         while self.faults(|faults| faults.is_disk_hung) && thread::sleep(HUNG_POLL) {}
         self.survive(path)
@@ -175,6 +183,9 @@ impl StorageBackend for OpenFile {
     }
 
     fn set_len(&self, length: u64) -> Result<(), BackendError> {
+        if let growth @ 1.. = length.saturating_sub(self.len()?) {
+            self.process.check_capacity(growth)?;
+        }
         self.process.begin_change(&self.path, 0)?;
         lock(&self.inode).content.change(Change::Length(length as usize));
         Ok(())
@@ -183,7 +194,7 @@ impl StorageBackend for OpenFile {
     fn sync_data(&self) -> Result<(), BackendError> {
         self.process.begin_sync(&self.path)?;
         let synced = self.process.faults(|faults| match faults.is_full_at_sync {
-            true => Err(ErrorKind::StorageFull.into()),
+            true => Err(faults.refuse()),
             false => faults.attempt(Operation::Sync, &self.path),
         });
         let content = &mut lock(&self.inode).content;
@@ -195,8 +206,8 @@ impl StorageBackend for OpenFile {
     }
 
     fn write(&self, offset: u64, bytes: &[u8]) -> Result<(), BackendError> {
-        if offset + bytes.len() as u64 > self.len()? {
-            self.process.begin_growth()?;
+        if let growth @ 1.. = (offset + bytes.len() as u64).saturating_sub(self.len()?) {
+            self.process.begin_growth(growth)?;
         }
         let was_killed = self.process.is_killed();
         let begun = self.process.begin_change(&self.path, bytes.len());

@@ -16,6 +16,7 @@ pub mod pipe;
 mod process;
 mod scheduler;
 pub mod thread;
+pub mod traps;
 pub mod tuning;
 
 pub use faults::{Faults, Operation};
@@ -36,6 +37,7 @@ pub struct World {
     /// Whether the scheduler waits for a thread however long it takes. Otherwise a thread may wait for the test.
     pub is_strict: bool,
     pub tuning: Tuning,
+    pub traps: traps::Traps,
     random: Mutex<Random>,
     started: OnceLock<Instant>,
     scheduler: scheduler::Scheduler,
@@ -59,9 +61,19 @@ impl World {
     }
 
     fn new(seed: u64, is_strict: bool, tuning: Tuning) -> Arc<Self> {
-        let (started, scheduler, faults, disk, network, trace, failure) = Default::default();
-        let random = Mutex::new(Random::new(seed));
-        Arc::new(World { is_strict, tuning, random, started, scheduler, faults, disk, network, trace, failure })
+        Arc::new(World {
+            is_strict,
+            tuning,
+            traps: Default::default(),
+            random: Mutex::new(Random::new(seed)),
+            started: Default::default(),
+            scheduler: Default::default(),
+            faults: Default::default(),
+            disk: Default::default(),
+            network: Default::default(),
+            trace: Default::default(),
+            failure: Default::default(),
+        })
     }
 
     pub fn random(&self) -> u64 {
@@ -85,14 +97,19 @@ impl World {
         self.started().elapsed()
     }
 
+    /// Returns the true date.
+    pub fn date(&self) -> Duration {
+        START + self.elapsed()
+    }
+
     /// Returns the date that a machine shows.
     pub fn unix_time(&self, machine: usize) -> Duration {
-        let right = START + self.elapsed();
+        let right = self.date();
         self.faults(machine, |faults| right + faults.date_lead - faults.date_lag)
     }
 
     pub fn set_unix_time(&self, machine: usize, time: Duration) {
-        let right = START + self.elapsed();
+        let right = self.date();
         self.faults(machine, |faults| {
             faults.date_lead = time.saturating_sub(right);
             faults.date_lag = right.saturating_sub(time);
@@ -106,8 +123,14 @@ impl World {
 
     /// Drops or tears what a machine has not synced. Its processes must have ended.
     pub fn lose_power(&self, machine: usize) {
+        let image = self.after_power_loss(machine);
+        lock(&self.disk).replace(machine, image);
+    }
+
+    fn after_power_loss(&self, machine: usize) -> disk::Image {
         let mut random = Random::new(self.random());
-        lock(&self.disk).lose_power(machine, &mut random);
+        let may_repair = self.faults(machine, |faults| faults.failed_at.is_some() || faults.is_full_at_sync);
+        lock(&self.disk).after_power_loss(machine, may_repair, &mut random)
     }
 
     /// Returns a checksum of every step, packet and write so far.

@@ -36,6 +36,8 @@ pub struct Network {
     /// The tasks that wait for a cut to end.
     waiting: Vec<Waker>,
     pipes: Vec<((usize, usize), Weak<Mutex<Pipe>>)>,
+    /// The number of connections that each machine has made to each other.
+    connections: BTreeMap<(usize, usize), usize>,
 }
 
 impl Network {
@@ -75,6 +77,12 @@ impl Network {
 
     pub fn publish(&mut self, name: &str) {
         self.stale.remove(name);
+    }
+
+    /// Returns the number of connections that were ever made between these machines.
+    pub fn connections_among(&self, machines: &[usize]) -> usize {
+        let is_among = |(from, to): &(usize, usize)| machines.contains(from) && machines.contains(to);
+        self.connections.iter().filter(|(route, _)| is_among(route)).map(|(_, count)| count).sum()
     }
 
     pub fn is_bound(&self, name: &str) -> bool {
@@ -125,6 +133,7 @@ pub async fn connect(client: Process, address: SocketAddr) -> io::Result<Stream>
     for route in [(client.machine(), server.machine()), (server.machine(), client.machine())] {
         poll_fn(|context| lock(network).poll_route(route, context.waker())).await;
     }
+    *lock(network).connections.entry((client.machine(), server.machine())).or_default() += 1;
     let (requests, received) = lock(network).pipe(&client, &server);
     let (responses, answered) = lock(network).pipe(&server, &client);
     backlog.send(join(received, responses)).map_err(|_| ErrorKind::ConnectionRefused)?;

@@ -79,7 +79,8 @@ impl Writer {
     fn send(&self, pipe: &mut Pipe, bytes: &[u8]) {
         let world = self.process.world();
         world.record(bytes);
-        let delay = world.up_to(self.process.faults(|faults| faults.network_delay));
+        let (time, further) = self.process.faults(|faults| (faults.packet_time, faults.network_delay));
+        let delay = time + world.up_to(further);
         pipe.packets.push_back((Instant::now() + delay, bytes.to_vec()));
         pipe.bytes += bytes.len();
         pipe.reader.take().into_iter().for_each(Waker::wake);

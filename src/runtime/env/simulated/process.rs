@@ -37,6 +37,11 @@ impl Process {
         CURRENT.try_with(|current| current.borrow().clone()).ok()?
     }
 
+    /// Like [`current`](Self::current), without a clone. `access` must not enter another process.
+    pub fn with_current<T>(access: impl FnOnce(&Process) -> T) -> Option<T> {
+        CURRENT.try_with(|current| current.borrow().as_ref().map(access)).ok()?
+    }
+
     #[inline]
     pub fn is_entered() -> bool {
         CURRENT.try_with(|current| current.borrow().is_some()).unwrap_or(false)

@@ -24,21 +24,37 @@ impl Tuning {
         Tuning { seed: random.next_number(), percent, chosen: Mutex::default() }
     }
 
-    /// Returns `None` for the default. A value depends only on the seed and the name, so that it stays the same while a
-    /// failure is shrunk.
+    /// Returns whether all constants have their values of production.
+    pub fn is_production(&self) -> bool {
+        self.percent == 0
+    }
+
+    /// Returns `None` for the default.
     pub fn choose(
         &self,
         name: &'static str,
         range: RangeInclusive<u64>,
         describe: impl FnOnce(u64) -> String,
     ) -> Option<u64> {
-        if self.percent == 0 {
+        self.decide(name, |random| {
+            let value = any_magnitude(range, random);
+            Some((value, format!("{name} = {}", describe(value))))
+        })
+    }
+
+    /// Returns whether the run does without a [redundant mechanism](crate::runtime::env::Redundancy).
+    pub fn disables(&self, name: &'static str) -> bool {
+        self.decide(name, |random| (random.below(2) == 0).then(|| (0, format!("no {name}")))).is_some()
+    }
+
+    /// A value depends only on the seed and the name, so that it stays the same while a failure is shrunk.
+    fn decide(&self, name: &'static str, draw: impl FnOnce(&mut Random) -> Option<(u64, String)>) -> Option<u64> {
+        if self.is_production() {
             return None;
         }
         let choose = || {
             let mut random = Random::new(self.seed ^ u64::from(crc32fast::hash(name.as_bytes())));
-            let value = (random.below(100) < self.percent).then(|| any_magnitude(range, &mut random))?;
-            Some((value, format!("{name} = {}", describe(value))))
+            if random.below(100) < self.percent { draw(&mut random) } else { None }
         };
         lock(&self.chosen).entry(name.as_ptr().addr()).or_insert_with(choose).as_ref().map(|(value, _)| *value)
     }

@@ -2,6 +2,7 @@
 
 use super::Founding;
 use crate::quorum::ProcessSet;
+use crate::runtime::env::Milestone;
 use crate::runtime::host::Members;
 use crate::runtime::host::record::{Record, Stage};
 use serde::{Deserialize, Serialize};
@@ -137,6 +138,7 @@ impl Members {
         let mut others = founding.list.range(..founders).filter(|(id, _)| **id != self.id());
         if is_ready && others.all(|(id, _)| peers.get(id).is_some_and(agrees)) {
             founding.confirm(founders);
+            Milestone::FoundersConfirmed.reach();
         }
         founding.try_complete(self.id(), &peers.into_iter().map(|(id, theirs)| (id, theirs.founding)).collect());
         if founding.is_complete {

@@ -4,7 +4,7 @@
 //! storage is complete, which makes the creation atomic.
 
 use crate::runtime::codec::Format;
-use crate::runtime::env::{self, Tunable, fs, private, thread};
+use crate::runtime::env::{self, Milestone, Redundancy, Tunable, fs, private, thread};
 use crate::runtime::host::{
     Changes, Extension, FILE, Founding, Members, NotAdopted, PERMIT, Record, Setting, Stage, Succession, micros,
 };
@@ -27,6 +27,9 @@ pub(super) const LOG: &str = "log";
 /// The timeout for a peer to report whether it knows this node.
 const INQUIRY: Tunable<Duration> =
     Tunable::new("inquiry timeout", Duration::from_secs(2), Duration::from_millis(500)..=Duration::from_secs(4));
+
+/// The handshake refuses a wiped node too, but only once it has created a directory.
+const FIRST_INQUIRY: Redundancy = Redundancy("inquiry at the first start");
 
 /// The place and the settings of a node.
 #[derive(Clone)]
@@ -154,6 +157,7 @@ impl Site {
         // A node with an assigned ID must be refused after it has a record, so that it requests another ID next time.
         if !self.is_admitted
             && !self.discards_unused
+            && FIRST_INQUIRY.is_on()
             && let Some(peer) = tcp.rejecting_connections(knowing_peer(&self.config)).await
         {
             return Err(Error::LostState(format!("node {peer} has seen it with storage, but {path} has none")));
@@ -219,7 +223,9 @@ impl Site {
                     members.record().inherit(unused.record().clone());
                 }
                 members.save().and_then(|()| remove_storage(&self.directory.join(LOG))).map_err(failed)?;
-                (Disk::create(self.directory.join(LOG), &self.owner).map_err(failed)?, members)
+                let store = Disk::create(self.directory.join(LOG), &self.owner).map_err(failed)?;
+                Milestone::StorageCreated.reach();
+                (store, members)
             }
         };
         let mut record = members.record();

@@ -3,6 +3,7 @@
 use super::Driver;
 use super::pending::{Pending, Purpose};
 use crate::consensus::raft::{self, Refusal};
+use crate::runtime::env::Milestone;
 use crate::runtime::node;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::actor::{Indication, Note};
@@ -119,6 +120,7 @@ impl<O: Send + 'static> Driver<O> {
     }
 
     fn on_reconfigured(&mut self, answer: &Answer) {
+        Milestone::ConfigurationAnswered.reach();
         if let Some(reconciler) = &mut self.reconciler {
             reconciler.on_response();
         }

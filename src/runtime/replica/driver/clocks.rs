@@ -5,7 +5,7 @@
 //! here, which errs in the same direction. Between readings, a peer's clock is extrapolated with the monotonic clock.
 
 use crate::consensus::replicated_log::Configuration;
-use crate::runtime::env::Tunable;
+use crate::runtime::env::{Redundancy, Tunable};
 use crate::runtime::replica::log::clock_note::Reading;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -18,6 +18,9 @@ const GRACE: Tunable<Duration> =
 
 /// Readings disagree if the missing ones could advance the time by more milliseconds than this.
 const TOLERANCE: Tunable<u64> = Tunable::new("clock tolerance", 1000, 0..=600_000);
+
+/// Without the wait, a time may be early, but never ahead.
+const WAIT_FOR_READINGS: Redundancy = Redundancy("wait for further clocks");
 
 pub(super) struct Clocks {
     own_id: Id,
@@ -64,6 +67,7 @@ impl Clocks {
         // Just after the start, the first majority may include a clock that is far behind.
         let latest = self.reached(configuration, now, u64::MAX);
         if latest - earliest > TOLERANCE.get()
+            && WAIT_FOR_READINGS.is_on()
             && now.instant < *self.held_since.get_or_insert(now.instant) + GRACE.get()
         {
             return None;

@@ -1,7 +1,7 @@
 //! Follows the programs of the members, which determine what this replica may write.
 
 use crate::quorum::ProcessSet;
-use crate::runtime::env::Tunable;
+use crate::runtime::env::{Milestone, Redundancy, Tunable};
 use crate::runtime::replica::shared::{Senders, Shared};
 use crate::runtime::replica::versions::probe::Peers;
 use crate::runtime::replica::versions::program::{FOUNDING_VERSION, ORIGIN, PROGRAM, Program, adopted_origin};
@@ -13,6 +13,9 @@ use tokio::time::Instant;
 /// The longest time for which calls wait for an imminent activation, so that they get the new version's behavior.
 const GRACE: Tunable<Duration> =
     Tunable::new("activation grace", Duration::from_secs(2), Duration::from_millis(500)..=Duration::from_secs(4));
+
+/// A command is right under either version.
+const WAIT_FOR_ACTIVATION: Redundancy = Redundancy("wait for an activation");
 
 pub(super) struct Deployment {
     pub program: Program,
@@ -35,7 +38,7 @@ impl Deployment {
         let is_imminent =
             shared.is_deployed.load(Relaxed) || shared.journal_version.load(Relaxed) < self.program.common_version;
         let lacks_state = shared.is_replacing.load(Relaxed) || shared.awaits_state.load(Relaxed);
-        self.is_withdrawing || lacks_state || is_imminent && is_early()
+        self.is_withdrawing || lacks_state || is_imminent && WAIT_FOR_ACTIVATION.is_on() && is_early()
     }
 
     /// Returns `None` if no member has another build.
@@ -61,6 +64,7 @@ impl Deployment {
             program.format_in_effect = None;
             has_changed = true;
             senders.version.send_replace(program.common_version);
+            Milestone::VersionLearned.reach();
         }
         has_changed |= program.learn_format_in_effect(peers.values());
         let is_active = program.common_version == version;

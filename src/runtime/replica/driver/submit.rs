@@ -3,7 +3,7 @@
 use super::pending::{Pending, Purpose};
 use super::{Driver, Round, Submission};
 use crate::consensus::raft;
-use crate::runtime::env::lock;
+use crate::runtime::env::{Milestone, lock};
 use crate::runtime::host::Reconciler;
 use crate::runtime::replica::log::actor::Request;
 use crate::runtime::replica::log::command::Command;
@@ -54,6 +54,7 @@ impl<O: Send + 'static> Driver<O> {
         if let Some(configuration) = self.next_configuration(&view) {
             let number = self.requests.add(Pending::Own(Purpose::Reconfigure));
             batch.push(raft::Request::Reconfigure { number, configuration });
+            Milestone::ConfigurationProposed.reach();
         }
         if self.unverified.is_some() {
             if !self.requests.has(Purpose::Verify) {

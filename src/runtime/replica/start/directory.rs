@@ -5,7 +5,7 @@ use super::options::Options;
 use super::seed::{self, Seed};
 use crate::consensus::replicated_log::DurableOf;
 use crate::runtime::codec::Encoding;
-use crate::runtime::env::{self, fs};
+use crate::runtime::env::{self, Milestone, fs};
 use crate::runtime::host::Members;
 use crate::runtime::migrate;
 use crate::runtime::node::hosting::Site;
@@ -88,6 +88,7 @@ pub(crate) fn open<E: Consensus, A: Application>(
     site: &Site,
 ) -> Result<(Disk<E::Storage, Changes>, Members, Program), Error> {
     let (mut store, members) = open_log::<E>(options, site)?;
+    Milestone::LogOpened.reach();
     let log = store.found().map(E::durable).filter(|durable| durable.log.last().index > 0);
     let mut start = Start::new(machine, options, site, &members)?;
     let first_log = match (options.seed.as_ref().filter(|_| members.is_new()), log) {
@@ -97,9 +98,12 @@ pub(crate) fn open<E: Consensus, A: Application>(
         (None, None) => start.first().map(|()| None)?,
     };
     let program = start.finish(first_log.is_some())?;
+    Milestone::MachineLoaded.reach();
     // The machine is durable by now, so the log may claim that it has the commands up to its snapshot.
     if let Some(log) = first_log {
+        Milestone::MachineSeeded.reach();
         store.save(&log.into()).map_err(Error::store)?;
+        Milestone::FirstLogSaved.reach();
         drop(store);
         store = Disk::open(Site::storage_in(&site.directory), &site.owner).map_err(Error::store)?;
     }

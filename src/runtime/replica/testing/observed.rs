@@ -129,6 +129,11 @@ pub fn version(replica: &Replica<Command, Output>) -> u32 {
     replica.shared.upgrades.version()
 }
 
+/// Unlike the status, this is never out of date.
+pub fn version_in_effect(replica: &Replica<Command, Output>) -> u32 {
+    *replica.shared.version.borrow()
+}
+
 /// Returns the index of the command that comes `count` commands after the one with this index.
 pub fn index_after(replica: &Replica<Command, Output>, index: u64, count: u64) -> u64 {
     let numbering = lock(&replica.shared.numbering);

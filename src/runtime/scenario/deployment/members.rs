@@ -6,19 +6,22 @@ use crate::runtime::scenario::cluster::{Cluster, MACHINES};
 use crate::runtime::scenario::member::Member;
 use crate::runtime::scenario::mistakes::mistype;
 use crate::runtime::scenario::operator::Target;
+use crate::runtime::scenario::outcomes::{Call, Kind};
 use std::collections::BTreeSet;
 use tokio::time::sleep;
 
 impl<S: OnReplicas> Cluster<S> {
     /// Makes one attempt to add or remove a member.
     pub async fn change_member(&self, id: usize, adds: bool) -> Result<(), String> {
-        let handle = self.pick_member().ok_or("no member runs")?;
+        let (caller, handle) = self.pick_member().ok_or("no member runs")?;
         let replica = S::replica(&handle);
         let changed = match (self.service.is_orchestrated(), adds) {
-            (true, _) => self.change_by_address(&handle, id, adds).await,
-            (false, true) => replica.add_voter(id, self.address(id)).await,
-            (false, false) if self.run.one_in(4) => replica.force_remove(id).await,
-            (false, false) => replica.remove(id).await,
+            (true, _) => self.change_by_address(caller, &handle, id, adds).await,
+            (false, true) => self.add_voter(caller, &handle, id, self.address(id)).await,
+            (false, false) if self.run.one_in(4) => {
+                self.judged(caller, &handle, Call::ForceRemove, replica.force_remove(id)).await
+            }
+            (false, false) => self.remove(caller, &handle, id).await,
         };
         if changed.is_ok() && !adds && self.run.one_in(2) {
             self.member(id, |member| {
@@ -29,31 +32,49 @@ impl<S: OnReplicas> Cluster<S> {
         changed.map_err(|error| error.to_string())
     }
 
-    fn pick_member(&self) -> Option<S::Handle> {
+    /// Asks member `caller` to add a voter, which it must list once it reports a success.
+    pub(super) async fn add_voter(
+        &self,
+        caller: usize,
+        handle: &S::Handle,
+        id: usize,
+        address: String,
+    ) -> Result<(), Error> {
+        let replica = S::replica(handle);
+        self.judged(caller, handle, Call::AddVoter, replica.add_voter(id, address)).await?;
+        if !replica.members().iter().any(|member| member.id == id && member.is_voter) {
+            self.run.fail(format!("a change is reported before it is complete: replica {id} does not vote"));
+        }
+        Ok(())
+    }
+
+    async fn remove(&self, caller: usize, handle: &S::Handle, id: usize) -> Result<(), Error> {
+        let replica = S::replica(handle);
+        self.judged(caller, handle, Call::Remove, replica.remove(id)).await?;
+        // Under an orchestrator, another replica may have the ID by now.
+        if !self.service.is_orchestrated() && replica.members().iter().any(|member| member.id == id) {
+            self.run.fail(format!("a change is reported before it is complete: replica {id} is still a member"));
+        }
+        Ok(())
+    }
+
+    fn pick_member(&self) -> Option<(usize, S::Handle)> {
         let mut members = self.serving();
         members.retain(|(id, _)| self.member(*id, |member| member.is_added));
-        self.run.pick(&members).map(|(_, handle)| handle)
+        self.run.pick(&members)
     }
 
     /// Checks that a member has added itself, or removes it under the ID that it was assigned.
-    async fn change_by_address(&self, handle: &S::Handle, id: usize, adds: bool) -> Result<(), Error> {
+    async fn change_by_address(&self, caller: usize, handle: &S::Handle, id: usize, adds: bool) -> Result<(), Error> {
         let replica = S::replica(handle);
         // The members that this replica lists are then up to date.
         S::catch_up(handle).await?;
         match (replica.members().into_iter().find(|member| member.address == self.address(id)), adds) {
             (Some(member), true) if member.is_voter => Ok(()),
             (_, true) => Err(Error::Unavailable("it does not vote".into())),
-            (Some(member), false) => replica.remove(member.id).await,
+            (Some(member), false) => self.remove(caller, handle, member.id).await,
             (None, false) => Ok(()),
         }
-    }
-
-    /// Fails unless each of these replicas passes its readiness probe.
-    pub async fn check_readiness(&self, members: &[(usize, S::Handle)]) -> Result<(), String> {
-        for (id, handle) in members {
-            S::replica(handle).ready().await.map_err(|error| format!("{} is not ready: {error}", self.name(*id)))?;
-        }
-        Ok(())
     }
 
     /// Fails unless each of these replicas lists exactly the wanted members, as voters.
@@ -77,29 +98,57 @@ impl<S: OnReplicas> Cluster<S> {
 impl<S: OnReplicas> Target<S> {
     pub async fn reconfigure(&mut self) {
         let cluster = self.cluster.clone();
-        let Some(handle) = cluster.pick_member() else { return };
+        let Some((caller, handle)) = cluster.pick_member() else { return };
         let replica = S::replica(&handle);
         let others = cluster.those(Member::is_healthy).into_iter().filter(|id| *id != self.id).count();
-        let may_change = cluster.service.can_change_members()
-            && !cluster.service.is_orchestrated()
-            && self.member(|member| member.is_wanted && !member.is_change_postponed);
+        let has_chosen_ids = cluster.service.can_change_members() && !cluster.service.is_orchestrated();
+        let may_change = has_chosen_ids && self.member(|member| member.is_wanted && !member.is_change_postponed);
         let address = cluster.address(self.id);
-        match self.random.below(6) {
-            0..2 if may_change && others >= 1 => {
-                self.change_for_a_while("make a learner of", replica.add_learner(self.id, address)).await;
+        let removed = cluster.run.pick(&cluster.those(|member| member.is_removed)).filter(|_| has_chosen_ids);
+        let wipes = self.one_in(3);
+        match (self.random.below(8), removed) {
+            (0..2, _) if may_change && others >= 1 => {
+                let demote = async {
+                    cluster.judged(caller, &handle, Call::AddLearner, replica.add_learner(self.id, address)).await?;
+                    if wipes {
+                        self.wipe();
+                    }
+                    Ok(())
+                };
+                self.change_for_a_while("make a learner of", demote).await;
             }
             // With fewer members the cluster loses its majority, and the remedy is to edit the options.
-            2 if may_change && others >= 2 => {
-                self.change_for_a_while("mistype the port of", replica.add_voter(self.id, mistype(&address))).await;
+            (2, _) if may_change && others >= 2 => {
+                let mistyped = cluster.add_voter(caller, &handle, self.id, mistype(&address));
+                self.change_for_a_while("mistype the port of", mistyped).await;
             }
-            3 => self.must_refuse("remove itself", replica.remove(replica.id())).await,
-            4 => self.must_refuse("skip IDs", replica.add_voter(MACHINES - 1, "nowhere:7400")).await,
-            _ => {
-                let removed = cluster.those(|member| member.is_removed);
-                if let Some(id) = cluster.run.pick(&removed).filter(|_| !cluster.service.is_orchestrated()) {
-                    self.must_refuse("reuse an ID", replica.add_voter(id, cluster.address(id))).await;
+            (3, _) => {
+                cluster.run.note("ask a replica to remove itself");
+                cluster.refused(caller, &handle, Call::Remove, Kind::Invalid, replica.remove(replica.id())).await;
+            }
+            (4, _) => {
+                cluster.run.note("ask a replica to skip IDs");
+                let addition = replica.add_voter(MACHINES - 1, "nowhere:7400");
+                cluster.refused(caller, &handle, Call::AddVoter, Kind::Invalid, addition).await;
+            }
+            (5, Some(id)) => {
+                cluster.run.note("ask a replica to reuse an ID");
+                let addition = replica.add_voter(id, cluster.address(id));
+                cluster.refused(caller, &handle, Call::AddVoter, Kind::Invalid, addition).await;
+            }
+            (6, Some(id)) if id != replica.id() => {
+                self.on(id).note("repeat the removal of");
+                if let Err(Error::Invalid(reason)) = cluster.remove(caller, &handle, id).await
+                    && cluster.member(caller, |member| member.mistake.is_none())
+                {
+                    cluster.run.fail(format!("a change cannot be repeated: {reason}"));
                 }
             }
+            _ if may_change => {
+                self.note("repeat the addition of");
+                let _ = cluster.add_voter(caller, &handle, self.id, address).await;
+            }
+            _ => {}
         }
     }
 
@@ -116,12 +165,5 @@ impl<S: OnReplicas> Target<S> {
             member.is_change_postponed = false;
             member.is_added = false;
         });
-    }
-
-    async fn must_refuse(&self, mistake: &str, change: impl Future<Output = Result<(), Error>>) {
-        self.cluster.run.note(format!("ask a replica to {mistake}"));
-        if change.await.is_ok() {
-            self.cluster.run.fail(format!("a wrong change of the members succeeded: to {mistake}"));
-        }
     }
 }

@@ -1,16 +1,24 @@
 //! The options and the operation of a cluster of [`Replica`]s, whatever its state machine.
 
 mod backups;
+mod dates;
 mod exercises;
 mod members;
+mod refusals;
+mod status;
+
+pub(super) use dates::YEAR;
+pub(super) use refusals::FEW_KEY_BYTES;
 
 use super::cluster::Cluster;
 use super::mistakes::Mistake;
+use super::outcomes::Kind;
 use super::run::Run;
-use super::service::{Exit, Service};
+use super::service::Service;
 use crate::runtime::env::{Tunable, lock};
 use crate::runtime::node::Config;
-use crate::runtime::replica::{Engine, Error, Options, Replica, Role};
+use crate::runtime::replica::{Engine, Error, Options, Replica, Status};
+use backups::Backup;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
@@ -31,19 +39,35 @@ pub(super) trait OnReplicas: Service {
 
     /// Makes a linearizable read.
     fn catch_up(handle: &Self::Handle) -> impl Future<Output = Result<(), Error>> + Send;
+
+    /// Makes each of the service's own calls on a replica that has stopped for this reason.
+    fn call_stopped(
+        cluster: &Cluster<Self>,
+        id: usize,
+        handle: &Self::Handle,
+        reason: Kind,
+    ) -> impl Future<Output = ()> + Send;
+
+    /// Checks the part of a status that depends on the service.
+    fn check_status(_cluster: &Cluster<Self>, _status: &Status) -> Result<(), String> {
+        Ok(())
+    }
 }
 
 pub(super) struct Deployment {
     pub engine: Engine,
     pub founders: usize,
-    log_bytes: u64,
+    /// `None` in a run with the default options.
+    log_bytes: Option<u64>,
     /// Whether the options say `replace_if_wiped`, where that is possible.
     replaces_wiped: bool,
     pub origin: Origin,
     /// The highest index that each member has acknowledged.
     acknowledged: Mutex<BTreeMap<usize, u64>>,
-    /// The last backup, with its index.
-    backup: Mutex<Option<(PathBuf, u64)>>,
+    /// The backups of this cluster and of those before it, from the oldest on.
+    backups: Mutex<Vec<Backup>>,
+    /// The member whose date is or was far ahead.
+    misdated: Mutex<Option<usize>>,
     /// The replica that has reported itself as the leader of each term.
     leaders: Mutex<BTreeMap<u64, usize>>,
 }
@@ -57,14 +81,16 @@ pub(super) enum Origin {
 impl Deployment {
     pub fn new(run: &Run, founders: usize) -> Self {
         let engine = if run.one_in(5) { Engine::MultiPaxos } else { Engine::Raft };
+        let log_bytes = [4 << 10, 4 << 10, 16 << 10, 64 << 10, 1 << 20, 16 << 20][run.world.below(6)];
         Deployment {
             engine,
             founders,
-            log_bytes: [4 << 10, 4 << 10, 16 << 10, 64 << 10, 1 << 20, 16 << 20][run.world.below(6)],
+            log_bytes: (!run.world.tuning.is_production()).then_some(log_bytes),
             replaces_wiped: run.one_in(3),
             origin: Origin::Empty,
             acknowledged: Mutex::default(),
-            backup: Mutex::default(),
+            backups: Mutex::default(),
+            misdated: Mutex::default(),
             leaders: Mutex::default(),
         }
     }
@@ -75,7 +101,8 @@ impl Deployment {
             founders,
             origin,
             acknowledged: Mutex::default(),
-            backup: Mutex::default(),
+            backups: Mutex::default(),
+            misdated: Mutex::default(),
             leaders: Mutex::default(),
             ..*self
         }
@@ -99,14 +126,17 @@ impl<S: OnReplicas> Cluster<S> {
             (Engine::MultiPaxos, Some(Mistake::Engine)) => Engine::Raft,
             (engine, _) => engine,
         };
-        let mut options = Options::from_config(self.directory(id), config)
-            .engine(engine)
-            .log_bytes(deployment.log_bytes)
-            .timeout(TIMEOUT.get());
+        let mut options = Options::from_config(self.directory(id), config).engine(engine).timeout(TIMEOUT.get());
+        if let Some(bytes) = deployment.log_bytes {
+            options = options.log_bytes(bytes);
+        }
         if deployment.is_orchestrated() {
             options = options.replace_if_wiped();
         }
-        if id < deployment.founders {
+        if self.member(id, |member| member.lists_everyone) && id < deployment.founders {
+            // A recovery is refused with several addresses, and has long been made.
+            options
+        } else if id < deployment.founders {
             self.with_origin(options, mistake)
         } else if deployment.is_orchestrated() {
             options.join_through((0..deployment.founders).map(|id| self.address(id)))
@@ -128,47 +158,6 @@ impl<S: OnReplicas> Cluster<S> {
     pub fn tolerates_loss_of(&self, id: usize) -> bool {
         !self.service.is_orchestrated() || self.member(id, |member| member.is_wanted)
     }
-
-    /// Checks the status of a replica until it stops.
-    pub async fn watch_status(&self, id: usize, handle: &S::Handle) -> Exit {
-        let replica = S::replica(handle);
-        let mut status = replica.status();
-        loop {
-            tokio::select! {
-                biased;
-                error = replica.stopped() => return error.into(),
-                Ok(()) = status.changed() => {}
-            }
-            let (role, term, has_leader) = {
-                let status = status.borrow_and_update();
-                (status.role, status.term, status.leader.is_some())
-            };
-            if self.member(id, |member| member.is_old_copy) {
-                continue;
-            }
-            if role == Role::Leader {
-                let leader = *lock(&self.service.deployment().leaders).entry(term).or_insert(replica.id());
-                if leader != replica.id() {
-                    self.run.fail(format!("a term has two leaders: {leader} and {} in term {term}", replica.id()));
-                }
-            }
-            if has_leader && self.service.is_orchestrated() && self.member(id, |member| member.is_damaged) {
-                self.notice_replacement(id, handle);
-            }
-        }
-    }
-
-    /// Under an orchestrator, a wiped member is whole again once it votes in place of its former self.
-    fn notice_replacement(&self, id: usize, handle: &S::Handle) {
-        let replica = S::replica(handle);
-        let mut members = replica.members();
-        members.retain(|member| member.address == self.address(id));
-        if matches!(&members[..], [only] if only.id == replica.id() && only.is_voter) {
-            self.run.note(format!("{} has returned as replica {}", self.name(id), replica.id()));
-            lock(&self.service.deployment().acknowledged).remove(&id);
-            self.member(id, |member| member.is_damaged = false);
-        }
-    }
 }
 
 impl fmt::Display for Deployment {
@@ -179,6 +168,7 @@ impl fmt::Display for Deployment {
             Origin::Backup(_) => " from a backup",
             Origin::Survivor(_) => " from a survivor",
         };
-        write!(f, "{:?} (log_bytes {}{option}){origin}", self.engine, self.log_bytes)
+        let log = self.log_bytes.map_or("default log_bytes".into(), |bytes| format!("log_bytes {bytes}"));
+        write!(f, "{:?} ({log}{option}){origin}", self.engine)
     }
 }

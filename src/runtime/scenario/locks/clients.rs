@@ -3,8 +3,9 @@
 use super::data::Verdict;
 use super::{Handle, Holders};
 use crate::runtime::env::lock;
-use crate::runtime::lock::{LeaseGuard, LeaseInfo, LeaseState, Locks};
+use crate::runtime::lock::{LeaseGuard, LeaseInfo, LeaseState};
 use crate::runtime::scenario::cluster::Cluster;
+use crate::runtime::scenario::outcomes::Call;
 use crate::runtime::scenario::run::DRIFT_PERCENT;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, OnceLock, Weak};
@@ -80,14 +81,16 @@ impl Cluster<Holders> {
         let run = &self.run;
         let name = NAMES[run.world.below(4).saturating_sub(1)];
         let lease = Duration::from_secs([1, 3, 3, 6][run.world.below(4)]);
-        let holder = match run.world.below(10) {
-            0 => return self.read_holder(&locks, name).await,
-            1 => return self.await_next_holder(&locks, name).await,
-            2 | 3 => return self.list_and_revoke(&locks, name).await,
+        let holder = match run.world.below(11) {
+            0 => return self.read_holder(id, &locks, name).await,
+            1 => return self.await_next_holder(id, &locks, name).await,
+            2 | 3 => return self.list_and_revoke(id, &locks, name).await,
+            5 => return self.call_wrongly(id, &locks, name).await,
             4 => {
                 let attempt = async {
-                    self.set_floor(&locks).await?;
-                    locks.locks.clone().lease(lease).try_acquire(name).await.ok()?
+                    self.set_floor(id, &locks).await?;
+                    let leased = locks.locks.clone().lease(lease);
+                    self.judged(id, &locks, Call::TryAcquire, leased.try_acquire(name)).await.ok()?
                 };
                 let guard = timeout(run.deadline(), attempt).await.ok().flatten();
                 guard.and_then(|guard| self.on_guard(id, &locks, name, "", lease, guard))
@@ -109,15 +112,16 @@ impl Cluster<Holders> {
     pub(super) async fn campaign(
         &self,
         id: usize,
-        locks: &Locks,
+        locks: &Handle,
         name: &str,
         lease: Duration,
         limit: Duration,
     ) -> Option<Arc<Holder>> {
         let value = self.run.next_number().to_string();
         let campaign = async {
-            self.set_floor(locks).await?;
-            locks.clone().lease(lease).campaign(name, &value).await.ok()
+            self.set_floor(id, locks).await?;
+            let leased = locks.locks.clone().lease(lease);
+            self.judged(id, locks, Call::Campaign, leased.campaign(name, &value)).await.ok()
         };
         let guard = timeout(limit, campaign).await.ok()??;
         self.on_guard(id, locks, name, &value, lease, guard)
@@ -126,14 +130,15 @@ impl Cluster<Holders> {
     pub(super) async fn take_and_release(
         &self,
         id: usize,
-        locks: &Locks,
+        locks: &Handle,
         name: &str,
         limit: Duration,
     ) -> Result<(), String> {
         let lease = Duration::from_secs(10);
         let acquire = async {
-            self.set_floor(locks).await?;
-            locks.clone().lease(lease).acquire(name).await.ok()
+            self.set_floor(id, locks).await?;
+            let leased = locks.locks.clone().lease(lease);
+            self.judged(id, locks, Call::Campaign, leased.acquire(name)).await.ok()
         };
         let guard = timeout(limit, acquire).await.ok().flatten();
         let holder = guard.and_then(|guard| self.on_guard(id, locks, name, "", lease, guard));
@@ -141,9 +146,9 @@ impl Cluster<Holders> {
         Ok(())
     }
 
-    async fn set_floor(&self, locks: &Locks) -> Option<()> {
+    async fn set_floor(&self, id: usize, locks: &Handle) -> Option<()> {
         if self.service.needs_floor.load(Relaxed) {
-            locks.set_token_floor(self.service.floor).await.ok()?;
+            self.judged(id, locks, Call::SetTokenFloor, locks.set_token_floor(self.service.floor)).await.ok()?;
             self.service.needs_floor.store(false, Relaxed);
         }
         Some(())
@@ -161,7 +166,7 @@ impl Cluster<Holders> {
     fn on_guard(
         &self,
         id: usize,
-        locks: &Locks,
+        locks: &Handle,
         name: &str,
         value: &str,
         lease: Duration,
@@ -215,10 +220,11 @@ impl Cluster<Holders> {
     }
 
     /// The list must show a current holder first. Sometimes one of the leases is then revoked.
-    async fn list_and_revoke(&self, locks: &Locks, name: &str) {
+    async fn list_and_revoke(&self, id: usize, locks: &Handle, name: &str) {
         let run = &self.run;
         let last = lock(&self.service.tenures).get(name).map(|it| it.holder.clone());
-        let Ok(Ok(mut queue)) = timeout(run.deadline(), locks.list()).await else { return };
+        let list = self.judged(id, locks, Call::List, locks.list());
+        let Ok(Ok(mut queue)) = timeout(run.deadline(), list).await else { return };
         queue.retain(|lease| lease.name() == name);
         let holder = last.and_then(|last| last.upgrade()).filter(|holder| holder.is_held());
         let current = holder.map(|holder| holder.token()).filter(|token| self.revocation(*token).is_none());
@@ -232,15 +238,16 @@ impl Cluster<Holders> {
         lock(&self.service.revocations).entry(token).or_default().is_forced |= is_forced;
         let revoke =
             async { if is_forced { locks.revoke_now(name, token).await } else { locks.revoke(name, token).await } };
-        if let Ok(Ok(_)) = timeout(run.deadline(), revoke).await {
+        if let Ok(Ok(_)) = timeout(run.deadline(), self.judged(id, locks, Call::Revoke, revoke)).await {
             lock(&self.service.revocations).entry(token).or_default().is_acknowledged = true;
         }
     }
 
     /// The read is linearizable: it shows no earlier holder than the last, and that one for as long as it holds.
-    async fn read_holder(&self, locks: &Locks, name: &str) {
+    async fn read_holder(&self, id: usize, locks: &Handle, name: &str) {
         let last = lock(&self.service.tenures).get(name).map(|it| (it.token, it.value.clone(), it.holder.clone()));
-        let Ok(Ok(read)) = timeout(self.run.deadline(), locks.holder(name)).await else { return };
+        let read = self.judged(id, locks, Call::Holder, locks.holder(name));
+        let Ok(Ok(read)) = timeout(self.run.deadline(), read).await else { return };
         let Some((token, value, holder)) = last else { return };
         let is_current = holder.upgrade().is_some_and(|holder| holder.is_held()) && self.revocation(token).is_none();
         let is_right = match is_current {
@@ -252,13 +259,13 @@ impl Cluster<Holders> {
         }
     }
 
-    async fn await_next_holder(&self, locks: &Locks, name: &str) {
+    async fn await_next_holder(&self, id: usize, locks: &Handle, name: &str) {
         let observe = async {
-            let known = locks.holder(name).await.ok()?;
-            let next = locks.next_holder(name, known.as_ref()).await.ok()?;
+            let known = self.judged(id, locks, Call::Holder, locks.holder(name)).await.unwrap_or_default();
+            let next = self.judged(id, locks, Call::NextHolder, locks.next_holder(name, known.as_ref())).await.ok()?;
             Some((known, next))
         };
-        let Ok(Some((known, next))) = timeout(self.run.deadline() / 4, observe).await else { return };
+        let Ok(Some((known, next))) = timeout(self.run.deadline() / 2, observe).await else { return };
         let is_earlier = known.as_ref().zip(next.as_ref()).is_some_and(|(known, next)| next.token() < known.token());
         if next == known || is_earlier {
             self.run.fail(format!("the next holder is not a later one: {next:?} follows {known:?}"));

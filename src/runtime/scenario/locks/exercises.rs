@@ -4,6 +4,7 @@ use super::Holders;
 use super::clients::Holder;
 use crate::runtime::scenario::member::Member;
 use crate::runtime::scenario::operator::Target;
+use crate::runtime::scenario::outcomes::Call;
 use crate::runtime::scenario::plan::Impairment;
 use crate::runtime::scenario::service::Service;
 use std::sync::Arc;
@@ -19,17 +20,22 @@ const COMMITS: Duration = Duration::from_millis(1500);
 /// The time for an election, in addition.
 const ELECTION: Duration = Duration::from_secs(10);
 
+/// The number of locks that are taken and released while a replica is down.
+const MISSED_GRANTS: usize = 60;
+
 impl Target<Holders> {
     pub(super) async fn exercise_locks(&mut self) {
         let members = self.cluster.those(Member::is_healthy);
         self.id = self.pick(&members);
         let name = format!("exercise {}", self.cluster.run.next_number());
         let others = Vec::from_iter(members.iter().copied().filter(|id| *id != self.id));
-        match self.random.below(10) {
+        match self.random.below(14) {
             0..4 if members.len() >= 3 => self.lose_holder(&name, &others).await,
             4 if members.len() >= 3 => self.outlive_restarts(&name, &members).await,
             0..7 => self.queue_up(&name, &members).await,
             7 => self.revoke_holder(&name, &members).await,
+            8 | 9 if members.len() >= 2 => self.call_without_majority(&name).await,
+            10 | 11 if members.len() >= 3 => self.miss_a_grant(&name, &others).await,
             _ => self.exercise_deployment().await,
         }
     }
@@ -104,6 +110,51 @@ impl Target<Holders> {
             };
             holder = next;
         }
+    }
+
+    /// A replica that has caught up must know the holder, although no later command follows.
+    async fn miss_a_grant(&mut self, name: &str, others: &[usize]) {
+        let cluster = self.cluster.clone();
+        let other = self.pick(others);
+        let other = self.on(other);
+        self.stay_down();
+        let holder = other.acquire(name, Duration::from_secs(3600), 2 * ELECTION).await;
+        // With a small log, these commands make it catch up from a snapshot.
+        for _ in 0..MISSED_GRANTS {
+            let _ = cluster.probe(&[other.id]).await;
+        }
+        let _quiet = cluster.quiet().await;
+        sleep(2 * LEASE).await;
+        self.member(|member| member.stays_down = false);
+        self.await_readiness(self.id, "an outage").await;
+        let (Some(holder), Some(locks)) = (holder, self.handle()) else { return };
+        if let Ok(read) = locks.holder(name).await
+            && read.as_ref().map(|read| read.token()) != Some(holder.token())
+        {
+            cluster.run.fail(format!("a read shows a wrong holder: {read:?} after an outage"));
+        }
+        holder.release().await;
+    }
+
+    /// Each call that does not wait for a lock must fail on a replica that is cut off.
+    async fn call_without_majority(&mut self, name: &str) {
+        let cluster = self.cluster.clone();
+        let id = self.id;
+        let Some(locks) = self.handle() else { return };
+        let calls = async {
+            let failed = tokio::join!(
+                async { cluster.judged(id, &locks, Call::TryAcquire, locks.try_acquire(name)).await.is_err() },
+                async { cluster.judged(id, &locks, Call::Holder, locks.holder(name)).await.is_err() },
+                async { cluster.judged(id, &locks, Call::NextHolder, locks.next_holder(name, None)).await.is_err() },
+                async { cluster.judged(id, &locks, Call::List, locks.list()).await.is_err() },
+                async { cluster.judged(id, &locks, Call::Revoke, locks.revoke(name, 1)).await.is_err() },
+                async { cluster.judged(id, &locks, Call::SetTokenFloor, locks.set_token_floor(1)).await.is_err() },
+            );
+            if <[bool; 6]>::from(failed).contains(&false) {
+                cluster.run.fail(format!("a call succeeded without a majority: on {}", cluster.name(id)));
+            }
+        };
+        self.impair(Impairment::Isolated, "until its calls have failed".into(), calls).await;
     }
 
     /// A revoked holder learns of that at once. It blocks the lock for at most a lease, even if it keeps its guard.

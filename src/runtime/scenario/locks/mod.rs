@@ -3,11 +3,13 @@
 mod clients;
 mod data;
 mod exercises;
+mod misuse;
 
 use super::cluster::Cluster;
 use super::deployment::{Deployment, OnReplicas, Origin};
 use super::mistakes::Mistake;
 use super::operator::Target;
+use super::outcomes::Kind;
 use super::run::Run;
 use super::service::{Exit, Service};
 use crate::runtime::env::lock;
@@ -19,8 +21,9 @@ use data::Writes;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Deref;
-use std::sync::Mutex;
+use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 pub(super) struct Holders {
@@ -31,8 +34,8 @@ pub(super) struct Holders {
     floor: u64,
     /// Whether the floor must still be set, before any lock is taken.
     needs_floor: AtomicBool,
-    /// Whether the last backup began after this cluster had granted a lock.
-    is_backup_after_grant: AtomicBool,
+    /// The backups that began after this cluster had granted a lock.
+    backups_with_token: Mutex<Vec<PathBuf>>,
     /// The highest index that a holder's replica had applied.
     seen: AtomicU64,
     /// The last holder of each lock.
@@ -67,7 +70,7 @@ impl Holders {
             has_data,
             floor: 0,
             needs_floor: false.into(),
-            is_backup_after_grant: false.into(),
+            backups_with_token: Mutex::default(),
             seen: 0.into(),
             tenures: Mutex::default(),
             revocations: Mutex::default(),
@@ -90,6 +93,10 @@ impl OnReplicas for Holders {
 
     async fn catch_up(locks: &Handle) -> Result<(), Error> {
         locks.holder("").await.map(drop)
+    }
+
+    async fn call_stopped(cluster: &Cluster<Self>, id: usize, locks: &Handle, reason: Kind) {
+        cluster.call_stopped_locks(id, locks, reason).await;
     }
 }
 
@@ -121,6 +128,10 @@ impl Service for Holders {
         locks.replica().leader() == Some(locks.replica().id())
     }
 
+    fn term(locks: &Handle) -> u64 {
+        locks.replica().status().borrow().term
+    }
+
     fn unrelated(&self) -> Self {
         Self::of(self.deployment.with(self.founders().max(2), Origin::Empty), self.has_data)
     }
@@ -130,9 +141,9 @@ impl Service for Holders {
     fn successor(cluster: &Cluster<Self>) -> Option<Self> {
         let service = &cluster.service;
         let successor = cluster.plan_successor();
-        let has_token = match successor.deployment.origin {
+        let has_token = match &successor.deployment.origin {
             Origin::Empty => false,
-            Origin::Backup(_) => service.is_backup_after_grant.load(Relaxed),
+            Origin::Backup(file) => lock(&service.backups_with_token).contains(file),
             Origin::Survivor(_) => successor.index > 0,
         };
         Some(Holders {
@@ -158,7 +169,7 @@ impl Service for Holders {
         }
     }
 
-    async fn watch(cluster: &Cluster<Self>, id: usize, locks: &Handle) -> Exit {
+    async fn watch(cluster: &Arc<Cluster<Self>>, id: usize, locks: &Handle) -> Exit {
         cluster.watch_status(id, locks).await
     }
 
@@ -176,9 +187,20 @@ impl Service for Holders {
 
     async fn back_up(target: &mut Target<Self>) {
         let is_after_grant = !lock(&target.cluster.service.tenures).is_empty();
-        if target.back_up().await.is_some() {
-            target.cluster.service.is_backup_after_grant.store(is_after_grant, Relaxed);
-        }
+        let file = target.back_up().await;
+        lock(&target.cluster.service.backups_with_token).extend(file.filter(|_| is_after_grant));
+    }
+
+    async fn set_date_ahead(target: &mut Target<Self>) {
+        target.set_date_ahead().await;
+    }
+
+    async fn is_ready(cluster: &Cluster<Self>, id: usize) -> Result<(), String> {
+        cluster.check_readiness(id).await
+    }
+
+    async fn check_at_rest(cluster: &Cluster<Self>) {
+        cluster.check_reports_at_rest().await;
     }
 
     async fn reconfigure(target: &mut Target<Self>) {

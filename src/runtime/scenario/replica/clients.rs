@@ -7,6 +7,8 @@ use crate::runtime::env::lock;
 use crate::runtime::replica::observed::{self, Command, Output, Query};
 use crate::runtime::replica::{Error, Outcome};
 use crate::runtime::scenario::cluster::Cluster;
+use crate::runtime::scenario::deployment::Origin;
+use crate::runtime::scenario::outcomes::Call;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
@@ -21,9 +23,10 @@ impl Cluster<Replicas> {
             9..19 if observed::has_sessions(&replica) => self.call_in_session(id, &replica).await,
             9..19 if observed::has_keys(&replica) => self.call_with_key(id, &replica).await,
             19..23 => _ = tokio::join!(propose(), propose(), propose(), propose()),
-            23 => self.ask_faulty_query(&replica).await,
+            23 => _ = timeout(self.run.deadline(), self.call_wrongly(id, &replica)).await,
             // Only the replica's own timeout ends this call.
             24 => _ = self.propose(id, &replica).await,
+            25 => _ = timeout(self.run.deadline(), self.read_once_ready(id, &replica)).await,
             _ => _ = propose().await,
         }
     }
@@ -51,9 +54,19 @@ impl Cluster<Replicas> {
     }
 
     pub(super) async fn propose(&self, id: usize, replica: &Handle) -> Result<(), Error> {
-        let command = self.new_command(replica);
+        self.submit(id, replica, self.new_command(replica)).await
+    }
+
+    pub(super) async fn submit(&self, id: usize, replica: &Handle, command: Command) -> Result<(), Error> {
         let number = command.0;
-        let result = replica.propose_indexed(command).await.map(|indexed| self.check_index(indexed));
+        let result = self.judged(id, replica, Call::Propose, replica.propose_indexed(command)).await;
+        let result = result.map(|indexed| self.check_index(indexed));
+        if let (Ok(output), Origin::Backup(_) | Origin::Survivor(_)) = (&result, &self.service.deployment.origin) {
+            self.run.check_jump(output.index);
+        }
+        if result.is_ok() {
+            self.note_service(id, replica);
+        }
         self.on_result(id, number, result.as_ref());
         if result.as_ref().is_err_and(|error| error.outcome() == Outcome::NotApplied) {
             self.run.check(lock(&self.service.ledger).refuse(number));
@@ -74,7 +87,7 @@ impl Cluster<Replicas> {
 
     pub(super) async fn read(&self, id: usize, replica: &Handle, query: Query) -> Result<Output, Error> {
         let seen = lock(&self.service.ledger).seen;
-        let output = self.check_index(replica.read_indexed(query.into()).await?);
+        let output = self.check_index(self.judged(id, replica, Call::Read, replica.read_indexed(query.into())).await?);
         self.run.check(lock(&self.service.ledger).read(id, seen, output));
         Ok(output)
     }
@@ -84,10 +97,24 @@ impl Cluster<Replicas> {
         read.map_err(|error| format!("{}: {error}", self.name(id)))
     }
 
-    async fn read_stale(&self, id: usize, replica: &Handle) {
-        if let Ok(indexed) = replica.read_stale(Query::Index.into()).await {
-            let output = self.check_index(indexed);
-            self.run.check(lock(&self.service.ledger).compare_states(id, output));
+    /// Returns the index that the read has seen.
+    async fn read_stale(&self, id: usize, replica: &Handle) -> Option<u64> {
+        let seen_at_start = lock(&self.service.seen_at_start)[&id];
+        let read = self.judged(id, replica, Call::ReadStale, replica.read_stale(Query::Index.into())).await;
+        let output = self.check_index(read.ok()?);
+        if output.index == 0 && seen_at_start > 0 {
+            self.run.fail(format!("a stale read shows the initial state: on {}", self.name(id)));
+        }
+        self.run.check(lock(&self.service.ledger).compare_states(id, output));
+        Some(output.index)
+    }
+
+    /// A replica that is ready has applied every command that was acknowledged before the probe.
+    async fn read_once_ready(&self, id: usize, replica: &Handle) {
+        let seen = lock(&self.service.ledger).seen;
+        let is_ready = self.probe_readiness(id, replica).await.is_ok();
+        if let Some(index) = self.read_stale(id, replica).await.filter(|index| is_ready && *index < seen) {
+            self.run.fail(format!("a replica is ready, but behind: {} has index {index} of {seen}", self.name(id)));
         }
     }
 
@@ -99,13 +126,11 @@ impl Cluster<Replicas> {
             sleep(self.run.world.up_to(Duration::from_millis(15))).await;
             read().await
         };
-        tokio::join!(earlier, async { self.propose(id, replica).await.is_ok() && read().await });
-    }
-
-    async fn ask_faulty_query(&self, replica: &Handle) {
-        if let Ok(Ok(_)) = timeout(self.run.deadline(), replica.read(Query::Panic.into())).await {
-            self.run.fail("a query that has panicked got an answer".into());
-        }
+        let later = async {
+            let _ = self.propose(id, replica).await;
+            read().await
+        };
+        tokio::join!(earlier, later);
     }
 
     fn check_index(&self, (index, output): (u64, Output)) -> Output {
@@ -118,7 +143,7 @@ impl Cluster<Replicas> {
     /// Checks the stream of applied commands until the replica stops. It is sometimes read slowly.
     pub(super) async fn watch_stream(&self, id: usize, replica: &Handle) {
         lock(&self.service.streamed).remove(&id);
-        if self.run.one_in(2) || self.member(id, |member| member.is_old_copy) {
+        if self.run.one_in(2) || self.member(id, |member| member.is_stale()) {
             return;
         }
         let mut stream = replica.applied();

@@ -8,6 +8,7 @@ use crate::runtime::scenario::cluster::within;
 use crate::runtime::scenario::deployment::TIMEOUT;
 use crate::runtime::scenario::member::Member;
 use crate::runtime::scenario::operator::Target;
+use crate::runtime::scenario::outcomes::{Call, Kind, Outcome};
 use crate::runtime::scenario::plan::Impairment;
 use crate::runtime::scenario::service::Service;
 use std::sync::atomic::Ordering::Relaxed;
@@ -25,12 +26,22 @@ impl Target<Replicas> {
     pub(super) async fn exercise_replicas(&mut self) {
         let members = self.cluster.those(Member::is_healthy);
         self.id = self.pick(&members);
-        match self.random.below(10) {
-            _ if self.cluster.service.is_postponed.load(Relaxed) => self.replace_with_next_release(members).await,
+        let service = &self.cluster.service;
+        let may_be_outdated = service.has_next_release()
+            && !service.rollout.starts_upgraded
+            && service.is_orchestrated()
+            && members.len() >= 3;
+        match self.random.below(13) {
+            _ if self.cluster.service.rollout.is_postponed.load(Relaxed) => {
+                self.replace_with_next_release(members).await
+            }
+            _ if may_be_outdated && self.one_in(2) => self.replace_with_old_release().await,
             0..2 if members.len() >= 3 => self.diverge().await,
             2 if members.len() >= 2 => self.call_without_majority().await,
             3 if self.random.below(4) == 0 => self.cluster.take_turns().await,
             0..5 => self.load().await,
+            5..8 if self.cluster.service.uses_envelopes => self.outvote_clocks(members).await,
+            8 => self.cluster.outlast_key().await,
             _ => self.exercise_deployment().await,
         }
     }
@@ -88,9 +99,10 @@ impl Target<Replicas> {
             // Packets that were in flight have then arrived, and their commands are applied.
             sleep(Duration::from_millis(200)).await;
             let read = async { cluster.read(id, &replica, Query::Index).await.map(drop) };
-            let calls = async { tokio::join!(cluster.propose(id, &replica), read) };
+            let calls =
+                async { tokio::join!(cluster.propose(id, &replica), read, cluster.probe_readiness(id, &replica)) };
             match timeout(2 * TIMEOUT.get() + GRACE, calls).await {
-                Ok((Err(_), Err(_))) => {}
+                Ok((Err(_), Err(_), Err(_))) => {}
                 Ok(_) => cluster.run.fail(format!("a call succeeded without a majority: on {}", cluster.name(id))),
                 Err(_) => cluster.run.fail(format!("a call outlasts its timeout: on {}", cluster.name(id))),
             }
@@ -138,19 +150,11 @@ impl Target<Replicas> {
         let mut machines = members;
         for (position, is_next) in steps {
             let target = self.on(machines[position]);
-            if cluster.service.is_orchestrated() && machines.len() >= 3 {
-                target.member(|member| member.is_upgraded = is_next);
-                target.wipe();
-            } else if !cluster.service.is_orchestrated() && target.grow() {
-                machines[position] = cluster.size() - 1;
-                cluster.member(machines[position], |member| member.is_upgraded = is_next);
-                self.must_recover("the addition of a machine with another release").await;
-                target.shrink();
-            }
+            machines[position] = target.replace_as_orchestrator(machines.len(), |it| it.is_upgraded = is_next).await;
             self.must_recover("a deployment on new machines").await;
             self.propose_unreadable_command().await;
         }
-        cluster.service.is_postponed.store(false, Relaxed);
+        cluster.service.rollout.is_postponed.store(false, Relaxed);
     }
 
     /// The old release proposes a command that the next one cannot decode. Every quorum has a member that refuses it.
@@ -168,7 +172,7 @@ impl Target<Replicas> {
         }
         cluster.run.note(format!("propose a command that the next release cannot decode on {}", cluster.name(*id)));
         match replica.propose((cluster.run.next_number(), UNREADABLE.into())).await {
-            Err(Error::Invalid(_)) => {}
+            Err(Error::Invalid(_)) => cluster.run.count(Outcome::Failure(Call::Propose, Kind::Invalid)),
             result => cluster.run.fail(format!("a command that a majority cannot decode is not refused: {result:?}")),
         }
     }

@@ -27,6 +27,8 @@ pub(super) struct Ledger {
     pub seen: u64,
     /// The member whose state is made to differ, and whether it has yet to apply the wrong command.
     diverging: Option<(usize, bool)>,
+    /// Whether the state of any member was ever made to differ.
+    pub has_diverged: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -66,12 +68,24 @@ impl Ledger {
             instants: self.instants.clone(),
             seen: index,
             diverging: None,
+            has_diverged: false,
         }
     }
 
     /// Returns the highest index that any replica has applied.
     pub fn last_index(&self) -> u64 {
         self.log.last_key_value().map_or(0, |(index, _)| *index)
+    }
+
+    /// Returns the time of the last command that any replica has applied, in milliseconds.
+    pub fn last_time(&self) -> u64 {
+        self.times.last_key_value().map_or(0, |(_, time)| *time)
+    }
+
+    /// Returns the time until which the cluster must remember the key of this request, if it was applied.
+    pub fn end_of_key(&self, number: u64) -> Option<Instant> {
+        let command = self.commands.get(&number)?;
+        Some(*self.instants.get(&(number, command.index?))? + command.retention?)
     }
 
     /// Returns whether there is a first command, and this version has governed it.
@@ -194,6 +208,7 @@ impl Ledger {
     /// Lets a member apply a wrong command next, and ignores its state from now on.
     pub fn diverge(&mut self, member: usize) {
         self.diverging = Some((member, true));
+        self.has_diverged = true;
     }
 
     /// Returns `true` once for the member that is to apply a wrong command.

@@ -3,13 +3,18 @@
 mod clients;
 mod exercises;
 mod keys;
+mod latency;
 mod ledger;
+mod misuse;
+mod releases;
 mod sessions;
+mod time;
 
 use super::cluster::Cluster;
 use super::deployment::{Deployment, OnReplicas, Origin};
 use super::mistakes::Mistake;
 use super::operator::Target;
+use super::outcomes::Kind;
 use super::run::Run;
 use super::service::{Exit, Service};
 use crate::bytes::Bytes;
@@ -18,13 +23,14 @@ use crate::runtime::env::lock;
 use crate::runtime::env::simulated::thread;
 use crate::runtime::lock::Locks;
 use crate::runtime::node::Config;
-use crate::runtime::replica::observed::{Command, Observer, Opener, Output, Query};
-use crate::runtime::replica::{self, Engine, Error, Replica};
+use crate::runtime::replica::observed::{self, Command, Observer, Opener, Output, Query};
+use crate::runtime::replica::{self, Engine, Error, Replica, Status};
 use ledger::Ledger;
+use releases::Rollout;
 use sessions::Client;
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -49,15 +55,13 @@ pub(super) struct Release {
 
 pub(super) struct Replicas {
     releases: Vec<Release>,
-    /// Whether the cluster was founded with the next release.
-    starts_upgraded: bool,
-    /// Whether it is left to an exercise, which deploys it on new machines.
-    is_postponed: AtomicBool,
-    /// Whether all members that were sure to count have been started with it at some time. A held release counts only
-    /// once the operator has tried to confirm it.
-    was_deployed: AtomicBool,
+    rollout: Rollout,
     deployment: Deployment,
     ledger: Arc<Mutex<Ledger>>,
+    /// The ledgers of the clusters before this one, by their numbers. Their backups may still be restored.
+    earlier_ledgers: BTreeMap<usize, Arc<Mutex<Ledger>>>,
+    /// The value of the ledger's `seen` at the last start of each member.
+    seen_at_start: Mutex<BTreeMap<usize, u64>>,
     /// The clients with a session that are not in a call.
     clients: Mutex<VecDeque<Client>>,
     /// Whether the replicas use the time, and keys if the machine can.
@@ -72,22 +76,19 @@ impl Replicas {
     pub fn new(run: &Run, releases: Vec<Release>) -> Self {
         let founders = [1, 2, 3, 3, 3, 3, 5][run.world.below(7)];
         let uses_envelopes = !run.one_in(3);
-        let is_postponed = (releases.len() > 1 && founders >= 3 && run.one_in(3)).into();
-        Replicas {
-            is_postponed,
-            uses_envelopes,
-            ..Self::of(releases, Deployment::new(run, founders), Ledger::default())
-        }
+        let rollout = Rollout::default();
+        rollout.is_postponed.store(releases.len() > 1 && founders >= 3 && run.one_in(3), Relaxed);
+        Replicas { rollout, uses_envelopes, ..Self::of(releases, Deployment::new(run, founders), Ledger::default()) }
     }
 
     fn of(releases: Vec<Release>, deployment: Deployment, ledger: Ledger) -> Self {
         Replicas {
             releases,
-            starts_upgraded: false,
-            is_postponed: false.into(),
-            was_deployed: false.into(),
+            rollout: Rollout::default(),
             deployment,
             ledger: Arc::new(Mutex::new(ledger)),
+            earlier_ledgers: BTreeMap::new(),
+            seen_at_start: Mutex::default(),
             clients: Mutex::default(),
             uses_envelopes: false,
             keyed_requests: Mutex::default(),
@@ -100,11 +101,12 @@ impl Cluster<Replicas> {
     fn observer(&self, id: usize, release: &Release, mistake: Option<&Mistake>) -> Observer {
         let machine = self.machine(id);
         // In an old copy the member may be the only voter, and then commits alone until a peer reaches it.
-        let is_checked = !self.member(id, |member| member.is_old_copy);
+        let is_checked = !self.member(id, |member| member.is_stale());
         let run = self.run.clone();
         let ledger = self.service.ledger.clone();
-        let on_apply = Box::new(move |number, output| {
+        let on_apply = Box::new(move |number, output: Output| {
             if is_checked {
+                run.check_not_ahead(output.time);
                 run.check(lock(&ledger).apply(id, number, output));
             }
             if run.has_faults() && run.one_in(500) {
@@ -131,28 +133,6 @@ impl Cluster<Replicas> {
         let file = self.directory(id).with_file_name(MACHINE);
         Observer { on_apply, substitute, initial_command, uses_envelopes, file, survivor }
     }
-
-    fn note_deployment(&self) {
-        let is_blocked = !self.those(|member| member.is_healthy() && !member.was_upgraded).is_empty();
-        // A cluster that the next release has founded has nothing to hold back.
-        let has_old_data = lock(&self.service.ledger).begins_in_version(0) && !self.service.starts_upgraded;
-        let is_held = self.service.releases.last().is_some_and(|last| last.is_held) && has_old_data;
-        self.service.was_deployed.fetch_or(!is_blocked && !is_held, Relaxed);
-    }
-
-    /// Upgrades all members, and fails until the next release has taken effect.
-    async fn complete_deployment(&self, members: &[(usize, Handle)]) -> Result<(), String> {
-        for id in self.those(|member| !member.is_retired) {
-            Replicas::deploy(self, id, true).await;
-        }
-        let version = self.service.releases.len() as u32 - 1;
-        let Some((id, replica)) = members.iter().find(|(_, it)| it.status().borrow().version < version) else {
-            return Ok(());
-        };
-        self.service.was_deployed.store(true, Relaxed);
-        let confirmed = replica.confirm_version(version).await;
-        Err(format!("{}: the next release has not taken effect ({confirmed:?})", self.name(*id)))
-    }
 }
 
 impl OnReplicas for Replicas {
@@ -170,6 +150,20 @@ impl OnReplicas for Replicas {
 
     async fn catch_up(replica: &Handle) -> Result<(), Error> {
         replica.read(Query::Index.into()).await.map(drop)
+    }
+
+    async fn call_stopped(cluster: &Cluster<Self>, id: usize, replica: &Handle, reason: Kind) {
+        cluster.call_stopped_machine(id, replica, reason).await;
+    }
+
+    fn check_status(cluster: &Cluster<Self>, status: &Status) -> Result<(), String> {
+        if status.version > 0 && !cluster.service.may_have_next_version() {
+            Err("a version has taken effect too early".into())
+        } else if !status.state_differs.is_empty() && !lock(&cluster.service.ledger).has_diverged {
+            Err("equal states are reported to differ".into())
+        } else {
+            Ok(())
+        }
     }
 }
 
@@ -190,7 +184,7 @@ impl Service for Replicas {
     }
 
     fn may_need_next_release(&self) -> bool {
-        self.releases.get(1).is_some_and(|next| next.is_final || self.was_deployed.load(Relaxed))
+        self.releases.get(1).is_some_and(|next| next.is_final || self.rollout.may_be_active())
     }
 
     fn can_change_members(&self) -> bool {
@@ -209,10 +203,14 @@ impl Service for Replicas {
         replica.leader() == Some(replica.id())
     }
 
+    fn term(replica: &Handle) -> u64 {
+        replica.status().borrow().term
+    }
+
     fn unrelated(&self) -> Self {
         let deployment = self.deployment.with(self.founders().max(2), Origin::Empty);
         Replicas {
-            starts_upgraded: self.starts_upgraded,
+            rollout: Rollout::starting(self.rollout.starts_upgraded),
             ..Self::of(self.releases.clone(), deployment, Ledger::default())
         }
     }
@@ -222,13 +220,17 @@ impl Service for Replicas {
         let service = &cluster.service;
         let successor = cluster.plan_successor();
         let may_have_more = matches!(successor.deployment.origin, Origin::Survivor(_));
+        let mut earlier_ledgers = service.earlier_ledgers.clone();
+        earlier_ledgers.insert(cluster.number, service.ledger.clone());
         let ledger = match successor.deployment.origin {
             Origin::Empty => Ledger::default(),
-            _ => lock(&service.ledger).fork(successor.index, may_have_more),
+            _ => lock(&earlier_ledgers[&successor.source]).fork(successor.index, may_have_more),
         };
         let clients = std::mem::take(&mut *lock(&service.clients));
+        let is_upgraded = service.rollout.starts_upgraded || !cluster.those(|member| member.was_upgraded).is_empty();
         Some(Replicas {
-            starts_upgraded: service.starts_upgraded || !cluster.those(|member| member.was_upgraded).is_empty(),
+            rollout: Rollout::starting(is_upgraded),
+            earlier_ledgers,
             clients: Mutex::new(clients),
             uses_envelopes: service.uses_envelopes,
             keyed_requests: Mutex::new(lock(&service.keyed_requests).clone()),
@@ -246,15 +248,19 @@ impl Service for Replicas {
         if mistake == Some(Mistake::Application) {
             return Err(Locks::open(options).await?.replica().stopped().await.into());
         }
-        let is_next = cluster.service.starts_upgraded || cluster.member(id, |member| member.is_upgraded);
+        let is_next = cluster.service.rollout.starts_upgraded || cluster.member(id, |member| member.is_upgraded);
         let release = &cluster.service.releases[usize::from(is_next)];
-        cluster.member(id, |member| member.was_upgraded |= is_next);
+        cluster.member(id, |member| {
+            member.was_upgraded |= is_next;
+            member.may_support_upgrade |= is_next;
+        });
         cluster.note_deployment();
+        lock(&cluster.service.seen_at_start).insert(id, cluster.service.seen());
         let observer = cluster.observer(id, release, mistake.as_ref());
         Ok((release.opener)(cluster.with_key_options(options), observer).await?)
     }
 
-    async fn watch(cluster: &Cluster<Self>, id: usize, replica: &Handle) -> Exit {
+    async fn watch(cluster: &Arc<Cluster<Self>>, id: usize, replica: &Handle) -> Exit {
         let (exit, ()) = tokio::join!(cluster.watch_status(id, replica), cluster.watch_stream(id, replica));
         exit
     }
@@ -269,19 +275,27 @@ impl Service for Replicas {
     }
 
     async fn deploy(cluster: &Cluster<Self>, id: usize, is_next: bool) {
-        let service = &cluster.service;
-        let may_change = service.releases.len() > 1 && !service.starts_upgraded && !service.is_postponed.load(Relaxed);
-        if !may_change || cluster.member(id, |it| std::mem::replace(&mut it.is_upgraded, is_next)) == is_next {
-            return;
+        cluster.deploy(id, is_next).await;
+    }
+
+    async fn confirm(target: &mut Target<Self>) {
+        if let Some(replica) = target.member(|member| member.handle.clone().filter(|_| !member.is_stale())) {
+            target.note("confirm the next version on");
+            let _ = target.cluster.confirm(target.id, &replica).await;
         }
-        let handle = cluster.member(id, |member| member.handle.clone()).filter(|_| cluster.run.one_in(2));
-        let stop = if handle.is_some() { "shut down" } else { "kill" };
-        let start = if is_next { "upgrade" } else { "roll back" };
-        cluster.run.note(format!("{stop} and {start} {}", cluster.name(id)));
-        match handle {
-            Some(replica) => Self::shutdown(&replica).await,
-            None => cluster.member(id, |member| member.kill()),
-        }
+    }
+
+    async fn set_date_ahead(target: &mut Target<Self>) {
+        target.set_date_ahead().await;
+    }
+
+    async fn is_ready(cluster: &Cluster<Self>, id: usize) -> Result<(), String> {
+        cluster.check_readiness(id).await
+    }
+
+    async fn check_at_rest(cluster: &Cluster<Self>) {
+        cluster.check_reports_at_rest().await;
+        cluster.check_latency().await;
     }
 
     async fn maintain(target: &mut Target<Self>) {
@@ -291,8 +305,9 @@ impl Service for Replicas {
     async fn back_up(target: &mut Target<Self>) {
         target.back_up().await;
         // The backup then lacks a session.
-        if let Some(replica) = target.member(|member| member.handle.clone().filter(|_| !member.is_old_copy))
-            && let Some(client) = target.cluster.open_session(&replica).await
+        if let Some(replica) = target.member(|member| member.handle.clone().filter(|_| !member.is_stale()))
+            && observed::has_sessions(&replica)
+            && let Some(client) = target.cluster.open_session(target.id, &replica).await
         {
             lock(&target.cluster.service.clients).push_back(client);
         }
@@ -321,13 +336,14 @@ impl Service for Replicas {
 
     /// Completes the deployment of the next release.
     async fn is_settled(cluster: &Cluster<Self>, members: &[(usize, Handle)]) -> Result<(), String> {
-        if !cluster.service.is_postponed.load(Relaxed) {
+        if !cluster.service.rollout.is_postponed.load(Relaxed) {
             cluster.complete_deployment(members).await?;
         }
         cluster.check_members(members)?;
-        let mut wanted = members.to_vec();
-        wanted.retain(|(id, _)| cluster.member(*id, |member| member.is_wanted));
-        cluster.check_readiness(&wanted).await
+        for id in cluster.those(|member| member.is_wanted) {
+            cluster.check_readiness(id).await?;
+        }
+        Ok(())
     }
 
     async fn verify(cluster: &Cluster<Self>, members: &[(usize, Handle)]) -> Result<(), String> {

@@ -2,10 +2,11 @@
 
 use super::{Handle, Replicas};
 use crate::runtime::env::lock;
-use crate::runtime::replica::observed::{self, Command};
+use crate::runtime::replica::observed::{self, Command, Output};
 use crate::runtime::replica::{Error, Session};
 use crate::runtime::scenario::cluster::Cluster;
 use crate::runtime::scenario::deployment::OnReplicas;
+use crate::runtime::scenario::outcomes::Call;
 use tokio::time::timeout;
 
 /// The number of idle sessions beyond which no further one is opened.
@@ -32,7 +33,7 @@ struct Pending {
 
 impl Cluster<Replicas> {
     pub(super) async fn call_in_session(&self, id: usize, replica: &Handle) {
-        let Some(mut client) = self.take_client(replica).await else { return };
+        let Some(mut client) = self.take_client(id, replica).await else { return };
         if client.cluster != self.number {
             return self.call_in_foreign_session(id, replica, client).await;
         }
@@ -53,8 +54,9 @@ impl Cluster<Replicas> {
             command.1 = self.encode(self.run.next_number(), replica);
         }
         let before = client.session.clone();
-        let result =
-            timeout(self.run.deadline(), replica.propose_once(&mut client.session, command.clone())).await.ok();
+        let result = timeout(self.run.deadline(), self.propose_once(id, replica, &mut client.session, command.clone()))
+            .await
+            .ok();
         // Without the skip, the session takes this command for a retry of the earlier one, and reports on that.
         if is_ambiguous && matches!(result, Some(Err(Error::NotARetry))) {
             if !is_retry {
@@ -72,7 +74,7 @@ impl Cluster<Replicas> {
             }
             Some(Err(Error::SessionExpired)) => return,
             Some(Ok(output)) if self.run.one_in(6) => {
-                let retry = replica.propose_once(&mut before.clone(), command).await;
+                let retry = self.propose_once(id, replica, &mut before.clone(), command).await;
                 // In a burst, the outputs of other sessions may have displaced this one.
                 let is_recent = lock(&self.service.ledger).last_index() - output.index < observed::kept_outputs();
                 if self.on_result(id, number, retry.as_ref()) && retry.is_err() && output.has_copy && is_recent {
@@ -91,6 +93,16 @@ impl Cluster<Replicas> {
         lock(&self.service.clients).push_back(client);
     }
 
+    async fn propose_once(
+        &self,
+        id: usize,
+        replica: &Handle,
+        session: &mut Session,
+        command: Command,
+    ) -> Result<Output, Error> {
+        self.judged(id, replica, Call::ProposeOnce, replica.propose_once(session, command)).await
+    }
+
     /// Many clients open a session each, and then make their first calls. None may have lost its session by then.
     pub(super) async fn take_turns(&self) {
         let Some((id, replica)) = self.pick().filter(|(_, it)| observed::has_sessions(it) && keeps_all_sessions())
@@ -107,7 +119,7 @@ impl Cluster<Replicas> {
         for mut session in clients.into_iter().take(MAX_CLIENTS) {
             let command = self.new_command(&replica);
             let number = command.0;
-            let result = replica.propose_once(&mut session, command).await;
+            let result = self.propose_once(id, &replica, &mut session, command).await;
             self.on_result(id, number, result.as_ref());
             if matches!(result, Err(Error::SessionExpired)) {
                 return self.run.fail("a first attempt has an unknown outcome: its session has expired".into());
@@ -116,7 +128,7 @@ impl Cluster<Replicas> {
     }
 
     /// Takes the client that has waited longest, or the one that was last in a call, or opens a session.
-    async fn take_client(&self, replica: &Handle) -> Option<Client> {
+    async fn take_client(&self, id: usize, replica: &Handle) -> Option<Client> {
         let idle = {
             let mut clients = lock(&self.service.clients);
             match self.run.world.below(8) {
@@ -128,11 +140,12 @@ impl Cluster<Replicas> {
         if idle.is_some() {
             return idle;
         }
-        self.open_session(replica).await
+        self.open_session(id, replica).await
     }
 
-    pub(super) async fn open_session(&self, replica: &Handle) -> Option<Client> {
-        let session = timeout(self.run.deadline(), replica.open_session()).await.ok()?.ok()?;
+    pub(super) async fn open_session(&self, id: usize, replica: &Handle) -> Option<Client> {
+        let open = self.judged(id, replica, Call::OpenSession, replica.open_session());
+        let session = timeout(self.run.deadline(), open).await.ok()?.ok()?;
         Some(Client { session, cluster: self.number, pending: None })
     }
 
@@ -141,7 +154,7 @@ impl Cluster<Replicas> {
         let command = self.new_command(replica);
         let number = command.0;
         self.run.check(lock(&self.service.ledger).refuse(number));
-        match timeout(self.run.deadline(), replica.propose_once(&mut client.session, command)).await {
+        match timeout(self.run.deadline(), self.propose_once(id, replica, &mut client.session, command)).await {
             Ok(Err(Error::SessionExpired)) => {}
             Ok(Ok(_) | Err(Error::OutputLost | Error::NotARetry)) => {
                 self.run.fail(format!("a session has outlived its cluster: command {number} at {}", self.name(id)));

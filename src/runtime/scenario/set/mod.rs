@@ -20,8 +20,8 @@ use serde::{Serialize, de::DeserializeOwned};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::PathBuf;
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -170,7 +170,7 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
     }
 
     /// The version of a replica never decreases while it runs.
-    async fn watch(cluster: &Cluster<Self>, id: usize, replica: &Self::Handle) -> Exit {
+    async fn watch(cluster: &Arc<Cluster<Self>>, id: usize, replica: &Self::Handle) -> Exit {
         let mut versions = on_replica!(replica, it => it.subscribe());
         let mut last = versions.borrow_and_update().clone();
         loop {
@@ -217,7 +217,7 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
     async fn call(cluster: &Cluster<Self>) {
         let Some((id, replica)) = cluster.pick() else { return };
         let run = &cluster.run;
-        let Ok(set) = cluster.read(id, &replica, run.deadline()).await else { return };
+        let set = cluster.read(id, &replica, run.deadline()).await.unwrap_or_default();
         // The set stays small enough to be read at each call.
         let odds = if set.len() < 100 { 3 } else { 1 };
         let removed = run.pick(&Vec::from_iter(set)).filter(|_| run.one_in(odds));
@@ -227,6 +227,7 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
         if run.one_in(4) {
             cluster.try_novel_element(id, &replica).await;
         }
+        cluster.check_lacks(id, &replica).await;
     }
 
     /// Each member must also get the edits of the others.

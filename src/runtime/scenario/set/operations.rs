@@ -43,6 +43,21 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Set<V>> {
         }
     }
 
+    /// A peer lacks at most as many of a replica's edits as the status says. At 0, the replica's disk may be lost.
+    pub(super) async fn check_lacks(&self, id: usize, replica: &Handle<V>) {
+        let status = on_replica!(replica, it => it.status());
+        let Some((peer, other)) = self.pick() else { return };
+        let Some(lacks) = status.peers.get(&peer).and_then(|peer| peer.lacks) else { return };
+        let has_read = self.read(peer, &other, PROBE).await.is_ok();
+        let theirs = on_replica!(&other, it => it.status()).version;
+        let missing = status.version.events() - status.version.meet(&theirs).events();
+        let is_sound = |id| self.member(id, |it| it.losses == 0 && it.is_intact() && it.mistake.is_none());
+        if has_read && missing > lacks && is_sound(id) && is_sound(peer) {
+            let name = self.name(peer);
+            self.run.fail(format!("a status is wrong: {name} lacks {missing} edits of {}, not {lacks}", self.name(id)));
+        }
+    }
+
     /// Tries to add an element that the holdout could not read.
     pub(super) async fn try_novel_element(&self, id: usize, replica: &Handle<V>) {
         let knows_holdout = on_replica!(replica, it => it.status().peers.contains_key(&HOLDOUT));
@@ -82,7 +97,7 @@ impl<V: Data + Serialize + DeserializeOwned> Target<Set<V>> {
     pub(super) async fn back_up_set(&mut self) {
         let cluster = self.cluster.clone();
         let id = self.id;
-        let Some(replica) = self.member(|member| member.handle.clone().filter(|_| !member.is_old_copy)) else { return };
+        let Some(replica) = self.member(|member| member.handle.clone().filter(|_| !member.is_stale())) else { return };
         // A mistaken replica may have started from another value.
         if self.member(|member| member.mistake.is_some()) {
             return;

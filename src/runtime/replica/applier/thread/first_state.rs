@@ -4,6 +4,7 @@
 //! differently. Only in a cluster without commands, and with the founders' initial state, does it begin with its own.
 
 use super::{IDLE, Thread};
+use crate::runtime::env::Milestone;
 use crate::runtime::replica::applier::receiver::Receiver;
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::log::transfer::Item;
@@ -31,6 +32,7 @@ impl<A: Application> Thread<A> {
         self.flush().map_err(Error::machine)?;
         self.shared.awaits_state.store(false, Relaxed);
         self.record_first_state();
+        Milestone::FirstStateObtained.reach();
         Ok(())
     }
 

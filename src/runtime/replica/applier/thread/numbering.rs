@@ -1,7 +1,7 @@
 //! Passes a jump of the indices on to the machine.
 
 use super::{POLL, Thread};
-use crate::runtime::env::lock;
+use crate::runtime::env::{Milestone, lock};
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::machine::application::Application;
 use crate::runtime::replica::values::numbering::{NUMBERING, Numbering};
@@ -20,6 +20,7 @@ impl<A: Application> Thread<A> {
             self.mailbox.pause(POLL.get() / 10)?;
         }
         members.audit_field(NUMBERING);
+        Milestone::JumpSaved.reach();
         // Their receivers would apply the later commands under the earlier numbering.
         self.senders.clear();
         lock(&self.shared.numbering).clone_from(&numbering);

@@ -1,7 +1,7 @@
 //! Sends the machine's state to a peer, and replaces it with a peer's.
 
 use super::{IDLE, Thread, is_harmless};
-use crate::runtime::env::invariant;
+use crate::runtime::env::{Milestone, invariant};
 use crate::runtime::replica::applier::auditor::DIVERGED;
 use crate::runtime::replica::applier::receiver::Receiver;
 use crate::runtime::replica::applier::sender::{Sender, Source};
@@ -47,6 +47,7 @@ impl<A: Application> Thread<A> {
             let spool = Spool::new(&self.shared.directory, peer, self.shared.limits.spool());
             let source = self.source(size as usize)?;
             self.senders.insert(peer, Sender::new(cursor, source, self.machine.numbering().clone(), spool));
+            Milestone::TransferServed.reach();
         }
         self.senders.retain(|_, sender| cursor.item != Cursor::CANCEL || !sender.serves(cursor));
         let sender = self.senders.get_mut(&peer).filter(|sender| sender.serves(cursor));
@@ -184,6 +185,7 @@ impl<A: Application> Thread<A> {
 
     /// Restores the peer's snapshot. Returns `false` if the state is unchanged.
     pub(super) fn receive(&mut self, receiver: &mut Receiver, index: u64, tag: Tag) -> Result<bool, MachineError> {
+        Milestone::TransferBegun.reach();
         let (mut is_whole, mut is_broken) = (false, false);
         let mut chunks = iter::from_fn(|| match (!is_broken).then(|| receiver.next(&mut self.mailbox)).flatten() {
             Some(Item::Chunk(chunk)) => Some(Ok(chunk)),
@@ -218,5 +220,6 @@ impl<A: Application> Thread<A> {
         self.publish_locks();
         self.shared.subscribers.skip_to(index);
         self.auditor.reset();
+        Milestone::SnapshotRestored.reach();
     }
 }

@@ -1,6 +1,7 @@
 //! Carries out this replica's steps in the [activation](crate::runtime::replica::versions::activation) of a version.
 
 use super::{IDLE, Thread};
+use crate::runtime::env::Milestone;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::machine::application::Application;
@@ -80,6 +81,7 @@ impl<A: Application> Thread<A> {
         }
         tracing::info!(replica = participant.id, "version {version} takes effect after command {}", self.applied);
         self.machine.journal_mut().expect("it has one").restart(self.applied, version);
+        Milestone::JournalConverted.reach();
         self.flush().map_err(Error::machine)
     }
 
@@ -111,11 +113,13 @@ impl<A: Application> Thread<A> {
                 }
                 members.audit_field(REPORTED);
                 self.mailbox.send(Input::Propose(Command::Report(report.into())));
+                Milestone::VersionReported.reach();
             }
             Step::Forget => {
                 *reported = None;
                 members.set(REPORTED, *reported);
                 self.mailbox.send(Input::Withdrawn);
+                Milestone::ReportWithdrawn.reach();
             }
             Step::Rebase(peers) => {
                 for peer in peers.iter() {

@@ -1,7 +1,7 @@
 //! The joining replica's side of a join.
 
 use super::{Description, Membership, Request};
-use crate::runtime::env::{self, BoxFuture, Tunable};
+use crate::runtime::env::{self, BoxFuture, Milestone, Tunable};
 use crate::runtime::host::{Members, Succession};
 use crate::runtime::node::Config;
 use crate::runtime::node::hosting::{Site, blocking, knowing_peer};
@@ -134,12 +134,14 @@ async fn join(options: &Options, lost: Option<usize>, check: Check<'_>) -> Resul
         }
         if let Some(description) = membership.description.take() {
             check(description).await?;
+            Milestone::ProgramChecked.reach();
         }
         match membership.id_at(address) {
             Some(id) if lost != Some(id) && !membership.started.contains(&id) => {
                 let generation = membership.generations.of(id);
                 let succession = (generation > 0).then_some(Succession { generation, cluster: membership.cluster });
                 let options = assigned(options, id, membership.founders, membership.addresses);
+                Milestone::IdAssigned.reach();
                 return Ok(Options { discards_unused: true, succession, ..options });
             }
             Some(id) if !options.replaces_lost => {

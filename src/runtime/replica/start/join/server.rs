@@ -2,7 +2,7 @@
 
 use super::{Description, Membership, Request};
 use crate::quorum::ProcessSet;
-use crate::runtime::env::{BoxFuture, Tunable};
+use crate::runtime::env::{BoxFuture, Milestone, Tunable};
 use crate::runtime::node::hosting::blocking;
 use crate::runtime::replica::calls::handle::{Inputs, Replica};
 use crate::runtime::replica::error::Error;
@@ -60,7 +60,11 @@ async fn serve<O>(replica: &Replica<(), O>, request: Request) -> Result<Membersh
                 return Ok(Membership { refusal: Some(error.to_string()), ..membership(shared) });
             }
             match command_for(shared, join) {
-                Ok(command) => _ = replica.call(Action::Propose(command)).await?,
+                Ok(command) => {
+                    Milestone::JoinRequested.reach();
+                    replica.call(Action::Propose(command)).await?;
+                    Milestone::JoinCommitted.reach();
+                }
                 Err(Error::Invalid(reason)) => {
                     return Ok(Membership { refusal: Some(reason), ..membership(shared) });
                 }

@@ -120,7 +120,8 @@ impl Simulated {
         let state = self.state();
         let files = NAMES.map(|name| {
             let file = &state.files[place(name)];
-            file.with(file.content.after_power_loss(names.contains(&name), random).to_vec())
+            let atomic_sectors = if names.contains(&name) { 0 } else { usize::MAX };
+            file.with(file.content.after_power_loss(atomic_sectors, random).to_vec())
         });
         Self::of_files(files)
     }
