@@ -16,8 +16,8 @@ pub(super) const SETTLING: Duration = Duration::from_secs(12);
 /// The time within which a process must have started.
 const START: Duration = Duration::from_secs(30);
 
-/// The room for the records that a start adds.
-const SPARE_BYTES: usize = 64 << 10;
+/// The room for the pages that the commits of a start write.
+const SPARE_BYTES: usize = 128 << 10;
 
 /// What must not change in a cluster without faults.
 #[derive(Debug, PartialEq)]

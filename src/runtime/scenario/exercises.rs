@@ -159,6 +159,8 @@ impl<S: Service> Target<S> {
             let new = cluster.size() - 1;
             cluster.member(new, prepare);
             self.await_readiness(new, "an addition").await;
+            // The call that has added it may have timed out.
+            cluster.member(new, |member| member.is_added = true);
             self.note("remove");
             self.member(|member| member.is_wanted = false);
             let is_removed = || async { self.member(|it| it.is_removed.then_some(()).ok_or(it.obstacle.clone())) };

@@ -100,13 +100,13 @@ impl Disk {
         image(&entries, machine, |path, content| content.after_power_loss(atomic_sectors(path), random))
     }
 
-    /// Returns the total length of the files in a directory, at any depth.
+    /// Returns the space that the files in a directory take, at any depth.
     pub fn bytes_below(&self, directory: &Path) -> usize {
-        let length = |entry: &Entry| match entry {
+        let space = |entry: &Entry| match entry {
             Entry::Directory => 0,
-            Entry::File(inode) => lock(inode).content.image.len(),
+            Entry::File(inode) => lock(inode).content.image.allocated(),
         };
-        self.entries.iter().filter(|(path, _)| path.starts_with(directory)).map(|(_, entry)| length(entry)).sum()
+        self.entries.iter().filter(|(path, _)| path.starts_with(directory)).map(|(_, entry)| space(entry)).sum()
     }
 
     /// Returns whether a name is durable, and the content of its file satisfies `is_kept`.

@@ -19,7 +19,7 @@ pub struct Faults {
     pub network_delay: Duration,
     /// The bytes that can be written before the disk is full.
     pub free_bytes: Option<usize>,
-    /// The size of the volume, which the lengths of its files cannot exceed.
+    /// The size of the volume, which the pages with data cannot exceed. Files are sparse, as under Linux.
     pub capacity: Option<usize>,
     /// The number of writes after which the disk is full.
     pub full_after_writes: Option<usize>,

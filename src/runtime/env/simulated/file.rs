@@ -42,15 +42,8 @@ impl Process {
         })
     }
 
-    fn begin_growth(&self, bytes: u64) -> io::Result<()> {
-        self.faults(|faults| if faults.cannot_grow { Err(faults.refuse()) } else { Ok(()) })?;
-        self.check_capacity(bytes)
-    }
-
-    fn check_capacity(&self, growth: u64) -> io::Result<()> {
-        let Some(capacity) = self.faults(|faults| faults.capacity) else { return Ok(()) };
-        let used = lock(&self.world().disk).bytes_below(&volume(self.machine()));
-        if used + growth as usize > capacity { Err(self.faults(Faults::refuse)) } else { Ok(()) }
+    fn begin_growth(&self) -> io::Result<()> {
+        self.faults(|faults| if faults.cannot_grow { Err(faults.refuse()) } else { Ok(()) })
     }
 
     fn begin_read(&self, path: &Path) -> io::Result<()> {
@@ -170,6 +163,14 @@ impl OpenFile {
         inode.lock = Arc::downgrade(&self.lock);
         Ok(())
     }
+
+    /// Fails if the volume has no room for a write to this range.
+    fn check_capacity(&self, offset: usize, count: usize) -> io::Result<()> {
+        let Some(capacity) = self.process.faults(|faults| faults.capacity) else { return Ok(()) };
+        let used = lock(&self.process.world().disk).bytes_below(&volume(self.process.machine()));
+        let needed = lock(&self.inode).content.image.unallocated(offset, count);
+        if needed > capacity.saturating_sub(used) { Err(self.process.faults(Faults::refuse)) } else { Ok(()) }
+    }
 }
 
 impl StorageBackend for OpenFile {
@@ -183,9 +184,6 @@ impl StorageBackend for OpenFile {
     }
 
     fn set_len(&self, length: u64) -> Result<(), BackendError> {
-        if let growth @ 1.. = length.saturating_sub(self.len()?) {
-            self.process.check_capacity(growth)?;
-        }
         self.process.begin_change(&self.path, 0)?;
         lock(&self.inode).content.change(Change::Length(length as usize));
         Ok(())
@@ -206,9 +204,10 @@ impl StorageBackend for OpenFile {
     }
 
     fn write(&self, offset: u64, bytes: &[u8]) -> Result<(), BackendError> {
-        if let growth @ 1.. = (offset + bytes.len() as u64).saturating_sub(self.len()?) {
-            self.process.begin_growth(growth)?;
+        if offset + bytes.len() as u64 > self.len()? {
+            self.process.begin_growth()?;
         }
+        self.check_capacity(offset as usize, bytes.len())?;
         let was_killed = self.process.is_killed();
         let begun = self.process.begin_change(&self.path, bytes.len());
         let world = self.process.world();

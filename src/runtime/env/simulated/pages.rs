@@ -49,6 +49,17 @@ impl Pages {
         }
     }
 
+    /// Returns the bytes of the pages that have held data.
+    pub fn allocated(&self) -> usize {
+        self.pages.iter().flatten().count() * PAGE
+    }
+
+    /// Returns the bytes of the further pages that a write to this range would take.
+    pub fn unallocated(&self, offset: usize, count: usize) -> usize {
+        let numbers = offset / PAGE..(offset + count).div_ceil(PAGE);
+        numbers.filter(|number| self.pages.get(*number).is_none_or(Option::is_none)).count() * PAGE
+    }
+
     /// Returns the ranges of the pages that have held data, without their trailing zeros.
     pub fn used(&self) -> Vec<Range<usize>> {
         let range = |(number, page): (usize, &Option<Arc<[u8; PAGE]>>)| {

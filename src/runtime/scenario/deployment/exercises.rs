@@ -53,7 +53,10 @@ impl<S: OnReplicas> Target<S> {
         let (Some((id, leader)), Some((_, successor))) = (cluster.leader(), cluster.pick()) else { return };
         self.on(id).note("transfer the leadership from");
         let transfer = S::replica(&leader).transfer_leadership(S::replica(&successor).id());
-        match cluster.judged(id, &leader, Call::TransferLeadership, transfer).await {
+        let result = cluster.judged(id, &leader, Call::TransferLeadership, transfer).await;
+        // The successor's first messages may leave before it has saved and reported its role.
+        sleep(RETRY).await;
+        match result {
             Ok(()) if S::is_leader(&successor) => {}
             result => cluster.run.fail(format!("a leader has not handed over: the transfer returns {result:?}")),
         }

@@ -154,9 +154,10 @@ impl<S: OnReplicas> Cluster<S> {
         *highest = index.max(*highest);
     }
 
-    /// Under an orchestrator, a member that is being removed would return from an empty volume.
+    /// Under an orchestrator, a member that is being removed would return from an empty volume. One with wrong options
+    /// could join under a wrong address, which the cluster cannot detect.
     pub fn tolerates_loss_of(&self, id: usize) -> bool {
-        !self.service.is_orchestrated() || self.member(id, |member| member.is_wanted)
+        !self.service.is_orchestrated() || self.member(id, |member| member.is_wanted && member.mistake.is_none())
     }
 }
 

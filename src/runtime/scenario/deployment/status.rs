@@ -3,10 +3,14 @@
 use super::OnReplicas;
 use crate::runtime::env::lock;
 use crate::runtime::replica::{Error, Role, Status};
-use crate::runtime::scenario::cluster::Cluster;
+use crate::runtime::scenario::cluster::{Cluster, RETRY};
 use crate::runtime::scenario::outcomes::{Call, Kind};
 use crate::runtime::scenario::service::Exit;
+use std::convert::Infallible;
+use std::future::pending;
+use std::pin::pin;
 use std::sync::Arc;
+use tokio::time::sleep;
 
 impl<S: OnReplicas> Cluster<S> {
     /// Checks the status of a replica until it stops.
@@ -14,11 +18,13 @@ impl<S: OnReplicas> Cluster<S> {
         let replica = S::replica(handle);
         let mut updates = replica.status();
         let mut last = updates.borrow().clone();
+        let mut replacement = pin!(self.notice_replacement(id, handle));
         let reason = loop {
             tokio::select! {
                 biased;
                 reason = replica.stopped() => break reason,
                 Ok(()) = updates.changed() => {}
+                never = &mut replacement => match never {},
             }
             let status = updates.borrow_and_update().clone();
             if let Some(rule) = broken_rule(&last, &status, replica.id()) {
@@ -47,21 +53,20 @@ impl<S: OnReplicas> Cluster<S> {
             }
         }
         self.run.check(S::check_status(self, status).map_err(|error| format!("{error}: on {}", self.name(id))));
-        if status.leader.is_some() && self.service.is_orchestrated() && self.member(id, |member| member.is_damaged) {
-            self.notice_replacement(id, handle);
-        }
     }
 
-    /// Under an orchestrator, a wiped member is whole again once it votes in place of its former self.
-    fn notice_replacement(&self, id: usize, handle: &S::Handle) {
-        let replica = S::replica(handle);
-        let mut members = replica.members();
-        members.retain(|member| member.address == self.address(id));
-        if matches!(&members[..], [only] if only.id == replica.id() && only.is_voter) {
-            self.run.note(format!("{} has returned as replica {}", self.name(id), replica.id()));
+    /// Under an orchestrator, a wiped member is whole again once it is ready. Its vote alone is not enough: the change
+    /// may still need a majority of the former voters.
+    async fn notice_replacement(&self, id: usize, handle: &S::Handle) -> Infallible {
+        if self.service.is_orchestrated() && self.member(id, |member| member.is_damaged && !member.is_stale()) {
+            while self.probe_readiness(id, handle).await.is_err() {
+                sleep(RETRY).await;
+            }
+            self.run.note(format!("{} has returned as replica {}", self.name(id), S::replica(handle).id()));
             lock(&self.service.deployment().acknowledged).remove(&id);
             self.member(id, |member| member.is_damaged = false);
         }
+        pending().await
     }
 
     /// Makes a readiness probe. A replica that passes must vote, unless the operator has made it a learner.

@@ -147,7 +147,9 @@ impl Ledger {
     /// The caller has learned that the command was applied, and perhaps its output. Returns its index.
     pub fn acknowledge(&mut self, number: u64, output: Option<Output>) -> Result<u64, String> {
         let command = self.commands[&number];
-        if command.index.is_none() && command.may_be_inherited {
+        // The survivor may have the output of a later application of the same key, in its snapshot.
+        let is_unseen = command.index.is_none() || output.is_some_and(|output| !self.log.contains_key(&output.index));
+        if is_unseen && command.may_be_inherited {
             return Ok(self.seen);
         }
         let index = command.index.ok_or(format!("an acknowledged command was not applied: {number}"))?;
