@@ -118,10 +118,10 @@ impl Target<Replicas> {
         self.member(|member| member.is_upgraded = false);
         self.wipe();
         let is_refused = || async {
-            if self.handle().is_some() {
+            // Its supervisor follows the error, and may have started the next release since the last attempt.
+            if self.member(|member| member.handle.is_some() && !member.is_upgraded) {
                 self.cluster.run.fail(format!("an old release has joined: {}", self.cluster.name(self.id)));
             }
-            // Its supervisor follows the error, and deploys the next release.
             self.member(|member| member.is_upgraded.then_some(()).ok_or(member.last_error.clone()))
         };
         let refused = within(RECOVERY, is_refused).await;
