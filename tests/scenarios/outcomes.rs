@@ -37,18 +37,14 @@ const EXCUSED: [(&str, &[&str]); 6] = [
             "AddLearner: Unavailable",
             "AddLearner: Unknown",
             "Backup: Unavailable",
-            "NextHolder: Unavailable",
-            "Propose: Invalid",
             "ProposeOnce: TooLarge",
-            "Revoke: Unavailable",
             "Revoke: Unknown",
             "Snapshot: Unavailable",
-            "TryAcquire: Unknown",
         ],
     ),
     (
-        "A gap: only replicas with `replace_if_wiped` have these steps, and few seeds aim at them.",
-        &["fault at FoundersConfirmed", "fault at ProgramChecked", "fault at JoinRequested"],
+        "A gap: only founders with `replace_if_wiped` have this step, and few seeds aim at their founding.",
+        &["fault at FoundersConfirmed"],
     ),
 ];
 
