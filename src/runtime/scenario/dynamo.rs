@@ -174,8 +174,9 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Store<V> {
             let _ = timeout(run.deadline(), cluster.list_keys(&node)).await;
         }
         let key = run.world.below(KEYS);
-        let Ok(read) = cluster.get(&node, key).await else { return };
-        let context = if run.one_in(3) { Context::default() } else { cluster.supersede(key, read) };
+        // A client whose read has failed writes without a context.
+        let read = cluster.get(&node, key).await.ok().filter(|_| !run.one_in(3));
+        let context = read.map_or_else(Context::default, |read| cluster.supersede(key, read));
         if run.one_in(8) {
             let _ = timeout(run.deadline(), node.delete(key, context)).await;
         } else {

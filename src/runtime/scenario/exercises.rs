@@ -8,7 +8,6 @@ use super::operator::{Target, rebuild};
 use super::plan::{Exercise, Impairment};
 use super::service::Service;
 use crate::runtime::env::BoxFuture;
-use crate::runtime::env::simulated::disk::Image;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -173,25 +172,6 @@ impl<S: Service> Target<S> {
     pub async fn await_readiness(&self, id: usize, event: &str) {
         let ready = within(RECOVERY, || S::is_ready(&self.cluster, id)).await;
         self.cluster.run.check(ready.map_err(|error| format!("the cluster does not survive {event}: {error}")));
-    }
-
-    /// The volumes are not mounted. The empty directories must not found a cluster, nor restore one.
-    async fn start_without_volumes(&mut self) {
-        let cluster = self.cluster.clone();
-        let members = cluster.those(|member| !member.is_retired);
-        cluster.run.note("start all members without their volumes");
-        for id in &members {
-            cluster.member(*id, |member| member.wrong_volume = Some(Image::new()));
-            self.on(*id).restart_with(Some(Mistake::Volume));
-        }
-        sleep(FAILOVER / 2).await;
-        let id = self.pick(&members);
-        if cluster.probe(&[id]).await.is_ok() {
-            cluster.run.fail(format!("empty directories have founded a cluster: {} serves", cluster.name(id)));
-        }
-        for id in members {
-            self.on(id).restart_with(None);
-        }
     }
 
     /// The second process has its own port, so only the lock of the directory can stop it.

@@ -25,6 +25,8 @@ pub(super) struct Member<H> {
     pub is_change_postponed: bool,
     /// Whether such a change may still be in effect, or take effect later.
     pub is_unconfirmed: bool,
+    /// Whether the operator has ever mistyped its address while other faults went on.
+    pub was_mistyped: bool,
     /// Whether it is no longer restarted.
     pub is_retired: bool,
     /// Whether its restart is postponed.
@@ -76,6 +78,7 @@ impl<H> Member<H> {
             is_removed: false,
             is_change_postponed: false,
             is_unconfirmed: false,
+            was_mistyped: false,
             is_retired: false,
             stays_down: false,
             is_stopping: false,

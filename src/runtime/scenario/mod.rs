@@ -48,6 +48,7 @@ mod run;
 mod service;
 mod set;
 mod settings;
+mod volumes;
 
 pub use run::Report;
 

@@ -46,7 +46,8 @@ pub(super) async fn operate<S: Service>(service: S, run: Arc<Run>, plan: Plan) {
     cluster.finish_steps().await;
     run.end_faults();
     let mut verdict = cluster.recover().await;
-    if verdict.is_err() && !cluster.those(|member| member.is_unconfirmed).is_empty() {
+    // Without that cause, the restarts would hide a cluster that is stuck.
+    if verdict.is_err() && !cluster.those(|member| member.was_mistyped).is_empty() {
         cluster.edit_addresses();
         verdict = cluster.recover().await;
     }

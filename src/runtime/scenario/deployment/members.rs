@@ -119,6 +119,7 @@ impl<S: OnReplicas> Target<S> {
             }
             // With fewer members the cluster loses its majority, and the remedy is to edit the options.
             (2, _) if may_change && others >= 2 => {
+                self.member(|member| member.was_mistyped = true);
                 let mistyped = cluster.add_voter(caller, &handle, self.id, mistype(&address));
                 self.change_for_a_while("mistype the port of", mistyped).await;
             }

@@ -12,7 +12,7 @@ impl Cluster<Holders> {
         self.refused(id, locks, Call::Campaign, Kind::Invalid, leased.acquire(name)).await;
         self.refused(id, locks, Call::TryAcquire, Kind::Invalid, leased.try_acquire(name)).await;
         self.refused(id, locks, Call::SetTokenFloor, Kind::Invalid, locks.set_token_floor((1 << 62) + 1)).await;
-        // A floor that has no effect may be set at any time.
+        // All tokens exceed this floor, so the call can meet any fault without disturbing the oracle.
         let _ = self.judged(id, locks, Call::SetTokenFloor, locks.set_token_floor(1)).await;
     }
 
