@@ -31,7 +31,7 @@ pub fn scenario(seed: u64) -> Scenario {
         2 => Scenario::checkable(initial, command),
         3 | 4 => Scenario::on_disk(initial, command),
         5 => Scenario::or_set(value),
-        6 => Scenario::dynamo(value),
+        6 => Scenario::dynamo(command),
         7 => {
             let old = Scenario::in_memory(move || Narrow { chain: initial() }, move |number| narrow(command(number)));
             let new = Scenario::in_memory(move || Wide { urgent: 0, chain: initial() }, move |it| wide(command(it)));

@@ -13,10 +13,10 @@ use std::path::{Path, PathBuf};
 const BACKUP_MACHINES: usize = 1 << 20;
 
 impl<S: Service> Target<S> {
-    /// Calls `write` with a new file, whose machine may fail meanwhile, and loses its power afterwards.
+    /// Calls `write` with a new file and its machine, which may fail meanwhile, and loses its power afterwards.
     pub async fn write_backup<T: Send + 'static, F: Future<Output = Option<T>> + Send + 'static>(
         &mut self,
-        write: impl FnOnce(PathBuf) -> F,
+        write: impl FnOnce(PathBuf, usize) -> F,
     ) -> Option<(PathBuf, T)> {
         let run = self.cluster.run.clone();
         self.note("back up");
@@ -28,7 +28,7 @@ impl<S: Service> Target<S> {
         });
         let file = disk::volume(machine).join("backup");
         let process = run.start(machine);
-        let result = process.run(Box::pin(write(file.clone()))).await;
+        let result = process.run(Box::pin(write(file.clone(), machine))).await;
         process.terminate().await;
         run.world.lose_power(machine);
         let result = result??;
@@ -40,6 +40,10 @@ impl<S: Service> Target<S> {
 }
 
 impl Run {
+    pub fn has_disk_failed(&self, machine: usize) -> bool {
+        self.world.faults(machine, |faults| faults.failed_at.is_some())
+    }
+
     /// Returns a copy of a file that has a flipped bit, or is truncated.
     pub fn damaged_copy(&self, file: &Path) -> PathBuf {
         let damaged = file.with_extension(format!("damaged-{}", self.next_number()));

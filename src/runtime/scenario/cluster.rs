@@ -147,14 +147,22 @@ impl<S: Service> Cluster<S> {
     pub fn count_acknowledgment(&self, id: usize) {
         self.run.count_acknowledgment();
         self.member(id, |member| member.has_served = true);
-        if !self.was_initialized.load(Relaxed) {
-            self.run.fail(format!("a cluster serves before init: {}", self.name(id)));
-        }
+        self.check_initialized(id);
         self.was_founded.store(true, Relaxed);
         let unstarted = self.those(|member| member.starts == 0);
         if let Some(absent) = unstarted.first().filter(|id| S::AWAITS_FOUNDERS && **id < self.service.founders()) {
             self.run.fail(format!("a cluster serves before all founders have started: {}", self.name(*absent)));
         }
+    }
+
+    pub fn check_initialized(&self, id: usize) {
+        if !self.was_initialized.load(Relaxed) {
+            self.run.fail(format!("a cluster serves before init: {}", self.name(id)));
+        }
+    }
+
+    pub fn is_calm(&self) -> bool {
+        self.is_calm.load(Relaxed)
     }
 
     /// Returns whether this founder has served, so that all founders know its storage.
@@ -195,7 +203,7 @@ impl<S: Service> Cluster<S> {
     pub async fn shut_down(&self, id: usize) {
         let Some(handle) = self.member(id, |member| member.handle.clone()) else { return };
         self.member(id, |member| member.is_stopping = true);
-        S::shutdown(&handle).await;
+        S::shutdown(self, &handle).await;
     }
 
     pub fn start_step(&self, step: impl Future<Output = ()> + Send + 'static) {

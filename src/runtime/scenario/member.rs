@@ -51,6 +51,8 @@ pub(super) struct Member<H> {
     /// The number of times that another volume has taken the place of its own.
     pub new_volumes: usize,
     pub starts: u64,
+    /// The time of the last start.
+    pub started: Instant,
     /// The number of times that it has moved to another host name.
     pub moves: usize,
     /// Whether the operator has added the later members to the options of this founder.
@@ -93,6 +95,7 @@ impl<H> Member<H> {
             may_support_upgrade: false,
             new_volumes: 0,
             starts: 0,
+            started: Instant::now(),
             moves: 0,
             lists_everyone: false,
             obstacle: String::new(),
@@ -176,12 +179,12 @@ async fn run_process<S: Service>(cluster: &Arc<Cluster<S>>, id: usize) {
     let (mistake, wrong_volume) = cluster.member(id, |member| {
         member.process = Some(process.clone());
         member.starts += 1;
+        member.started = Instant::now();
         member.is_stopping = false;
         member.wrong_volume.take_if(|_| !matches!(member.mistake, Some(Mistake::Volume | Mistake::EarlierVolume)));
         (member.mistake.clone(), member.wrong_volume.clone())
     });
     let own_volume = wrong_volume.map(|wrong| lock(disk).swap(machine, wrong));
-    let started = Instant::now();
     let exit = process.run(Box::pin(serve(cluster.clone(), id, mistake.clone()))).await;
     let exit = exit.filter(|_| !process.is_killed());
     if matches!(exit, Some(Exit::Stopped)) && !cluster.member(id, |member| member.is_stopping) {
@@ -199,7 +202,7 @@ async fn run_process<S: Service>(cluster: &Arc<Cluster<S>>, id: usize) {
         cluster.run.note(format!("reboot {}", cluster.name(id)));
         cluster.run.world.faults(machine, Faults::cut_power);
     }
-    on_exit(cluster, id, exit, mistake, started);
+    on_exit(cluster, id, exit, mistake);
 }
 
 async fn serve<S: Service>(cluster: Arc<Cluster<S>>, id: usize, mistake: Option<Mistake>) -> Exit {
@@ -239,13 +242,14 @@ pub(super) fn config<S: Service>(cluster: &Cluster<S>, id: usize) -> Config {
     config
 }
 
-fn on_exit<S: Service>(cluster: &Arc<Cluster<S>>, id: usize, exit: Exit, mistake: Option<Mistake>, started: Instant) {
+fn on_exit<S: Service>(cluster: &Arc<Cluster<S>>, id: usize, exit: Exit, mistake: Option<Mistake>) {
     let run = &cluster.run;
     let name = cluster.name(id);
     let machine = cluster.machine(id);
     let (is_wanted, is_damaged, is_corrupt) =
         cluster.member(id, |member| (member.is_wanted, member.is_damaged, member.corrupted_in_start.is_some()));
     // A fault explains only the end of the process that it has hit.
+    let started = cluster.member(id, |member| member.started);
     let has_failed = run.world.faults(machine, |faults| faults.failed_at >= Some(started));
     let was_full = run.world.faults(machine, |faults| faults.full_at >= Some(started));
     if let Exit::Failed(error) | Exit::LostState(error) | Exit::Unavailable(error) = &exit {

@@ -40,6 +40,7 @@ mod founding;
 mod locks;
 mod member;
 mod mistakes;
+mod node_refusals;
 mod operator;
 mod outcomes;
 mod plan;

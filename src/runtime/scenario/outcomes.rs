@@ -13,9 +13,12 @@ pub(super) enum Outcome {
     Fault(Milestone),
 }
 
-/// A public call of a replica or of its locks.
+/// A public call of a handle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Call {
+    // Of a replica.
+    Open,
+    Shutdown,
     Propose,
     ProposeWithKey,
     OpenSession,
@@ -31,6 +34,7 @@ pub(super) enum Call {
     Remove,
     ForceRemove,
     ConfirmVersion,
+    // Of its locks.
     Campaign,
     TryAcquire,
     Holder,
@@ -38,9 +42,23 @@ pub(super) enum Call {
     List,
     Revoke,
     SetTokenFloor,
+    // Of a CRDT replica.
+    CrdtEdit,
+    CrdtRead,
+    CrdtBackup,
+    CrdtReady,
+    // Of Dynamo.
+    Get,
+    Put,
+    Delete,
+    Keys,
+    Join,
+    Leave,
+    DynamoStatus,
+    DynamoReady,
 }
 
-/// A variant of [`Error`].
+/// A variant of a handle's error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Kind {
     TooLarge,
@@ -56,10 +74,21 @@ pub(super) enum Kind {
     Machine,
     Removed,
     Diverged,
+    /// The node has failed or stopped.
     Node,
+    Suspended,
+    NotAdmitted,
+    Encoding,
+    Backup,
+    ForeignContext,
+    TooManySiblings,
+    Overloaded,
+    UnknownNode,
+    TooFewMembers,
+    RingChanging,
 }
 
-/// The reasons for a stop, which every call can return.
+/// The reasons for a stop, which every call of a running replica can return.
 pub(super) const STOPS: [Kind; 5] = [Kind::LostState, Kind::Machine, Kind::Removed, Kind::Diverged, Kind::Node];
 
 /// The other errors that the API page of each call lists.
@@ -91,13 +120,37 @@ const DOCUMENTED: [(Call, &[Kind]); 22] = {
     ]
 };
 
+/// All errors of the remaining calls.
+const COMPLETE: [(Call, &[Kind]); 14] = {
+    use Kind::*;
+    [
+        (Call::Open, &[Invalid, Unavailable, LostState, Machine, Removed, Node]),
+        (Call::Shutdown, &[LostState, Machine, Diverged, Node]),
+        (Call::CrdtEdit, &[Encoding, Suspended, NotAdmitted, Node]),
+        (Call::CrdtRead, &[Suspended, NotAdmitted, Node]),
+        (Call::CrdtBackup, &[Backup, Suspended, NotAdmitted, Node]),
+        (Call::CrdtReady, &[NotAdmitted, Node]),
+        (Call::Get, &[Unavailable, Overloaded, Suspended, NotAdmitted, Node]),
+        (
+            Call::Put,
+            &[Unavailable, Overloaded, ForeignContext, TooLarge, TooManySiblings, Suspended, NotAdmitted, Node],
+        ),
+        (Call::Delete, &[Unavailable, Overloaded, ForeignContext, TooManySiblings, Suspended, NotAdmitted, Node]),
+        (Call::Keys, &[Unavailable, RingChanging, Suspended, NotAdmitted, Node]),
+        (Call::Join, &[UnknownNode, Suspended, NotAdmitted, Node]),
+        (Call::Leave, &[UnknownNode, TooFewMembers, Suspended, NotAdmitted, Node]),
+        (Call::DynamoStatus, &[Suspended, NotAdmitted, Node]),
+        (Call::DynamoReady, &[NotAdmitted, Node]),
+    ]
+};
+
 impl Outcome {
     /// Returns the success and each documented error of each call, and a fault at each step.
     pub fn all() -> Vec<Outcome> {
         let mut all = Vec::new();
-        for (call, errors) in DOCUMENTED {
+        for (call, _) in DOCUMENTED.into_iter().chain(COMPLETE) {
             all.push(Outcome::Success(call));
-            all.extend(errors.iter().chain(&STOPS).map(|kind| Outcome::Failure(call, *kind)));
+            all.extend(call.errors().map(|kind| Outcome::Failure(call, kind)));
         }
         all.extend(Protocol::ALL.into_iter().flat_map(Protocol::steps).copied().map(Outcome::Fault));
         all
@@ -105,8 +158,14 @@ impl Outcome {
 }
 
 impl Call {
-    pub fn documents(self, kind: Kind) -> bool {
-        STOPS.contains(&kind) || DOCUMENTED.iter().any(|(call, errors)| *call == self && errors.contains(&kind))
+    /// Returns the errors that its API page lists.
+    pub fn errors(self) -> impl Iterator<Item = Kind> {
+        let find = |table: &[(Call, &'static [Kind])]| table.iter().find(|(call, _)| *call == self).map(|row| row.1);
+        let (own, stops) = match find(&DOCUMENTED) {
+            Some(own) => (own, STOPS.as_slice()),
+            None => (find(&COMPLETE).expect("each call is in one table"), [].as_slice()),
+        };
+        own.iter().chain(stops).copied()
     }
 }
 

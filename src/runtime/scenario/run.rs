@@ -1,14 +1,16 @@
 //! One simulated run, and its report.
 
 use super::cluster::DELAY;
-use super::outcomes::Outcome;
+use super::outcomes::{Call, Kind, Outcome};
 use crate::runtime::codec::Encoding;
 use crate::runtime::env::simulated::{Faults, Process, World};
 use crate::runtime::env::{BoxFuture, Tunable, lock};
 use std::collections::BTreeMap;
 use std::fmt::{self, Display};
+use std::pin::pin;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
+use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
@@ -58,7 +60,7 @@ impl Report {
         self.acknowledged
     }
 
-    /// Returns how often each call of a replica has succeeded or returned each of its errors, and how often a fault has
+    /// Returns how often each call of a handle has succeeded or returned each of its errors, and how often a fault has
     /// struck at each step of a protocol. The names are like `Propose: Unknown` and `fault at JoinCommitted`. What has
     /// never happened is listed with 0.
     pub fn outcomes(&self) -> impl Iterator<Item = (String, u64)> {
@@ -210,6 +212,18 @@ impl Run {
         *lock(&self.outcomes).entry(outcome).or_default() += 1;
     }
 
+    pub fn count_success(&self, call: Call) {
+        self.count(Outcome::Success(call));
+    }
+
+    /// Counts an error, which the API page of the call must list.
+    pub fn count_failure(&self, call: Call, kind: Kind, error: &dyn Display) {
+        self.count(Outcome::Failure(call, kind));
+        if !call.errors().any(|listed| listed == kind) {
+            self.fail(format!("a call returned an error that it does not list: {call:?}: {kind:?}: {error}"));
+        }
+    }
+
     pub fn one_in(&self, odds: usize) -> bool {
         self.world.below(odds) == 0
     }
@@ -247,5 +261,13 @@ impl Run {
     /// Returns the encoding in the configuration.
     pub fn encoding(&self) -> Option<Encoding> {
         self.conversion.map(|time| if Instant::now() < time { Encoding::Postcard } else { Encoding::Cbor })
+    }
+}
+
+/// Returns the output of a future that is ready.
+pub(super) fn now<T>(future: impl Future<Output = T>) -> Option<T> {
+    match pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(output) => Some(output),
+        Poll::Pending => None,
     }
 }

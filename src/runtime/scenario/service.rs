@@ -77,7 +77,7 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
     /// Runs in the process of member `id` until that stops.
     fn watch(cluster: &Arc<Cluster<Self>>, id: usize, handle: &Self::Handle) -> impl Future<Output = Exit> + Send;
 
-    fn shutdown(handle: &Self::Handle) -> impl Future<Output = ()> + Send;
+    fn shutdown(cluster: &Cluster<Self>, handle: &Self::Handle) -> impl Future<Output = ()> + Send;
 
     /// Makes one attempt to add or remove a member.
     fn change(cluster: &Cluster<Self>, id: usize, adds: bool) -> impl Future<Output = Result<(), String>> + Send;
@@ -150,7 +150,7 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
 
 /// Returns whether an error promises that its request has had no effect.
 pub(super) fn had_no_effect<E>(error: &node::CallError<E>) -> bool {
-    matches!(error, node::CallError::Node(node::Error::Suspended(_)))
+    matches!(error, node::CallError::Node(node::Error::Suspended(_) | node::Error::NotAdmitted(_)))
 }
 
 /// The reason why a member has stopped, or has not started.

@@ -5,6 +5,7 @@ use crate::runtime::env::fs::{self, File, Mode};
 use crate::runtime::env::lock;
 use crate::runtime::replica::Options;
 use crate::runtime::scenario::cluster::Cluster;
+use crate::runtime::scenario::member::Member;
 use crate::runtime::scenario::mistakes::Mistake;
 use crate::runtime::scenario::operator::Target;
 use crate::runtime::scenario::outcomes::{Call, Kind};
@@ -79,8 +80,10 @@ impl<S: OnReplicas> Target<S> {
         let seen = cluster.service.seen();
         let caller = cluster.clone();
         let id = self.id;
-        let write =
-            |file| async move { caller.judged(id, &handle, Call::Backup, S::replica(&handle).backup(file)).await.ok() };
+        let write = |file, machine| async move {
+            let has_failed = || caller.run.has_disk_failed(machine);
+            caller.judged_unless(id, &handle, Call::Backup, has_failed, S::replica(&handle).backup(file)).await.ok()
+        };
         let (file, index) = self.write_backup(write).await?;
         if index < seen {
             run.fail(format!("a backup misses commands: it has {index} of {seen}"));
@@ -117,7 +120,13 @@ impl<S: OnReplicas> Target<S> {
         self.on(id).note("move the leader from");
         let replica = S::replica(&leader);
         let successor = self.random.below(cluster.size() + 1);
-        let moved = cluster.judged(id, &leader, Call::TransferLeadership, replica.transfer_leadership(successor)).await;
+        let may_be_invalid = || {
+            let votes = replica.members().iter().any(|member| member.id == successor && member.is_voter);
+            let is_settled = cluster.those(|member| !member.is_removed) == cluster.those(Member::is_healthy);
+            !(cluster.service.can_change_members() && S::is_leader(&leader) && votes && is_settled)
+        };
+        let transfer = replica.transfer_leadership(successor);
+        let moved = cluster.judged_unless(id, &leader, Call::TransferLeadership, may_be_invalid, transfer).await;
         if moved.is_ok() && S::is_leader(&leader) && successor != replica.id() {
             cluster.run.fail(format!("a leader has not handed over: {} reports a transfer", cluster.name(id)));
         }

@@ -19,7 +19,8 @@ impl<S: OnReplicas> Cluster<S> {
             (true, _) => self.change_by_address(caller, &handle, id, adds).await,
             (false, true) => self.add_voter(caller, &handle, id, self.address(id)).await,
             (false, false) if self.run.one_in(4) => {
-                self.judged(caller, &handle, Call::ForceRemove, replica.force_remove(id)).await
+                let may_be_invalid = || self.may_refuse_removal(caller, &handle, id);
+                self.judged_unless(caller, &handle, Call::ForceRemove, may_be_invalid, replica.force_remove(id)).await
             }
             (false, false) => self.remove(caller, &handle, id).await,
         };
@@ -41,7 +42,8 @@ impl<S: OnReplicas> Cluster<S> {
         address: String,
     ) -> Result<(), Error> {
         let replica = S::replica(handle);
-        self.judged(caller, handle, Call::AddVoter, replica.add_voter(id, address)).await?;
+        let may_be_invalid = || self.may_refuse_change(caller, id);
+        self.judged_unless(caller, handle, Call::AddVoter, may_be_invalid, replica.add_voter(id, address)).await?;
         if !replica.members().iter().any(|member| member.id == id && member.is_voter) {
             self.run.fail(format!("a change is reported before it is complete: replica {id} does not vote"));
         }
@@ -50,12 +52,33 @@ impl<S: OnReplicas> Cluster<S> {
 
     async fn remove(&self, caller: usize, handle: &S::Handle, id: usize) -> Result<(), Error> {
         let replica = S::replica(handle);
-        self.judged(caller, handle, Call::Remove, replica.remove(id)).await?;
+        let may_be_invalid = || self.may_refuse_removal(caller, handle, id);
+        self.judged_unless(caller, handle, Call::Remove, may_be_invalid, replica.remove(id)).await?;
         // Under an orchestrator, another replica may have the ID by now.
         if !self.service.is_orchestrated() && replica.members().iter().any(|member| member.id == id) {
             self.run.fail(format!("a change is reported before it is complete: replica {id} is still a member"));
         }
         Ok(())
+    }
+
+    /// Returns whether the cluster may have a reason to refuse any new role for member `id`.
+    fn may_refuse_change(&self, caller: usize, id: usize) -> bool {
+        let is_out_of_turn = (0..id).any(|earlier| self.member(earlier, |member| !member.is_added));
+        // Wrong options may list another member at the address.
+        let is_misconfigured = self.member(caller, |member| member.mistake.is_some());
+        let may_be_removed = self.member(id, |member| !member.is_wanted);
+        !self.service.can_change_members() || is_out_of_turn || is_misconfigured || may_be_removed
+    }
+
+    /// Returns whether the cluster may have a reason to let replica `id` keep its vote, although all members run.
+    fn may_refuse_removal(&self, caller: usize, handle: &S::Handle, id: usize) -> bool {
+        let replica = S::replica(handle);
+        // Under an orchestrator, the caller has just found the ID among the members.
+        let is_unknown = !self.service.is_orchestrated() && self.member(id, |member| !member.is_added);
+        let healthy = self.those(Member::is_healthy);
+        let may_be_last = healthy.iter().all(|other| *other == id);
+        let is_misconfigured = self.member(caller, |member| member.mistake.is_some());
+        !self.service.can_change_members() || id == replica.id() || is_unknown || may_be_last || is_misconfigured
     }
 
     fn pick_member(&self) -> Option<(usize, S::Handle)> {
@@ -109,7 +132,10 @@ impl<S: OnReplicas> Target<S> {
         match (self.random.below(8), removed) {
             (0..2, _) if may_change && others >= 1 => {
                 let demote = async {
-                    cluster.judged(caller, &handle, Call::AddLearner, replica.add_learner(self.id, address)).await?;
+                    let may_be_invalid =
+                        || cluster.may_refuse_change(caller, self.id) || cluster.those(Member::is_healthy).is_empty();
+                    let demotion = replica.add_learner(self.id, address);
+                    cluster.judged_unless(caller, &handle, Call::AddLearner, may_be_invalid, demotion).await?;
                     if wipes {
                         self.wipe();
                     }

@@ -4,14 +4,18 @@ use super::{OnReplicas, TIMEOUT};
 use crate::runtime::env::simulated::disk;
 use crate::runtime::replica::{COMMAND_LIMIT, Error};
 use crate::runtime::scenario::cluster::Cluster;
-use crate::runtime::scenario::outcomes::{Call, Kind, Outcome, STOPS};
-use std::pin::pin;
-use std::sync::atomic::Ordering::Relaxed;
-use std::task::{Context, Poll, Waker};
+use crate::runtime::scenario::outcomes::{Call, Kind, STOPS};
+use crate::runtime::scenario::run::now;
+use std::time::Duration;
 use tokio::time::Instant;
 
 /// The limit on the keys with which some replicas are started.
 pub const FEW_KEY_BYTES: u64 = 1 << 10;
+
+const UNUSED_ADDRESS: &str = "nowhere:7400";
+
+/// The shortest time for which a replica waits before it takes a peer for unreachable.
+const RECONNECTION: Duration = Duration::from_secs(2);
 
 impl<S: OnReplicas> Cluster<S> {
     /// Makes a valid call on member `id`, counts its outcome, and checks its error.
@@ -22,11 +26,37 @@ impl<S: OnReplicas> Cluster<S> {
         call: Call,
         result: impl Future<Output = Result<T, Error>>,
     ) -> Result<T, Error> {
+        self.judged_unless(id, handle, call, || false, result).await
+    }
+
+    /// Like [`judged`](Self::judged), for a call that is invalid in some states of the cluster. `may_be_invalid` must
+    /// hold at the beginning or at the end of a call that is refused as invalid.
+    pub async fn judged_unless<T>(
+        &self,
+        id: usize,
+        handle: &S::Handle,
+        call: Call,
+        may_be_invalid: impl Fn() -> bool,
+        result: impl Future<Output = Result<T, Error>>,
+    ) -> Result<T, Error> {
         let began = Instant::now();
+        let was_invalid = may_be_invalid();
         let result = result.await;
         match &result {
-            Ok(_) => self.run.count(Outcome::Success(call)),
+            Ok(_) => self.run.count_success(call),
+            Err(error @ Error::Invalid(_)) if was_invalid || may_be_invalid() => {
+                self.run.count_failure(call, Kind::Invalid, error);
+            }
             Err(error) => self.judge(id, handle, call, began, error),
+        }
+        result
+    }
+
+    /// Counts the outcome of a start or a shutdown. The member's supervisor checks the cause of an error.
+    pub fn counted<T>(&self, call: Call, result: Result<T, Error>) -> Result<T, Error> {
+        match &result {
+            Ok(_) => self.run.count_success(call),
+            Err(error) => self.run.count_failure(call, Kind::of(error), error),
         }
         result
     }
@@ -45,7 +75,7 @@ impl<S: OnReplicas> Cluster<S> {
             Ok(_) => {
                 self.run.fail(format!("a wrong call succeeded: {call:?} on {} is not {expected:?}", self.name(id)))
             }
-            Err(error) if Kind::of(&error) == expected => self.run.count(Outcome::Failure(call, expected)),
+            Err(error) if Kind::of(&error) == expected => self.run.count_failure(call, expected, &error),
             Err(error @ Error::Unknown(_)) if STOPS.contains(&expected) => {
                 self.run.fail(format!("a replica that has stopped leaves an outcome open: {call:?}: {error}"));
             }
@@ -57,31 +87,34 @@ impl<S: OnReplicas> Cluster<S> {
     pub async fn call_stopped(&self, id: usize, handle: &S::Handle, reason: Kind) {
         let replica = S::replica(handle);
         let began = Instant::now();
-        let address = self.address(id);
         let other = usize::from(replica.id() == 0);
+        // With Multi-Paxos, the changes are invalid in any state.
+        let of_change = if self.service.can_change_members() { reason } else { Kind::Invalid };
         self.refused(id, handle, Call::Ready, reason, replica.ready()).await;
         self.refused(id, handle, Call::Snapshot, reason, replica.snapshot()).await;
         let file = disk::volume(self.machine(id)).join("backup");
         self.refused(id, handle, Call::Backup, reason, replica.backup(file)).await;
         self.refused(id, handle, Call::ConfirmVersion, reason, replica.confirm_version(1)).await;
-        self.refused(id, handle, Call::TransferLeadership, reason, replica.transfer_leadership(other)).await;
-        self.refused(id, handle, Call::AddVoter, reason, replica.add_voter(replica.id(), &address)).await;
-        self.refused(id, handle, Call::ForceRemove, reason, replica.force_remove(other)).await;
+        self.refused(id, handle, Call::TransferLeadership, of_change, replica.transfer_leadership(other)).await;
+        self.refused(id, handle, Call::AddVoter, of_change, replica.add_voter(replica.id(), UNUSED_ADDRESS)).await;
+        self.refused(id, handle, Call::ForceRemove, of_change, replica.force_remove(other)).await;
         S::call_stopped(self, id, handle, reason).await;
+        match self.counted(Call::Shutdown, replica.shutdown().await) {
+            Ok(()) if matches!(reason, Kind::Removed | Kind::Node) => {}
+            Err(error) if Kind::of(&error) == reason => {}
+            result => self.run.fail(format!("a shutdown hides why a replica has stopped: {result:?}, not {reason:?}")),
+        }
         if began.elapsed() >= TIMEOUT.get() {
             self.run.fail(format!("a call waits on a replica that has stopped: {}", self.name(id)));
         }
         // These first wait for the connections to a majority.
-        self.refused(id, handle, Call::AddLearner, reason, replica.add_learner(other, self.address(other))).await;
-        self.refused(id, handle, Call::Remove, reason, replica.remove(other)).await;
+        self.refused(id, handle, Call::AddLearner, of_change, replica.add_learner(other, UNUSED_ADDRESS)).await;
+        self.refused(id, handle, Call::Remove, of_change, replica.remove(other)).await;
     }
 
     fn judge(&self, id: usize, handle: &S::Handle, call: Call, began: Instant, error: &Error) {
-        let kind = Kind::of(error);
-        self.run.count(Outcome::Failure(call, kind));
-        if !call.documents(kind) {
-            self.run.fail(format!("a call returned an error that it does not list: {call:?}: {error}"));
-        } else if !self.explains(id, handle, call, began, error) {
+        self.run.count_failure(call, Kind::of(error), error);
+        if !self.explains(id, handle, call, began, error) {
             let name = self.name(id);
             let time = began.elapsed();
             self.run.fail(format!("an error has no cause: {call:?} on {name}, after {time:.1?}: {error}"));
@@ -97,12 +130,11 @@ impl<S: OnReplicas> Cluster<S> {
             Error::Invalid(_) => match call {
                 // A member with another release may be unable to decode the command.
                 Call::Propose | Call::ProposeWithKey | Call::ProposeOnce => self.service.has_next_release(),
-                Call::OpenSession | Call::Read | Call::ReadStale => false,
-                Call::Campaign | Call::TryAcquire | Call::SetTokenFloor => false,
-                // The operator's view of the members may be out of date. Exercises make these calls when it is not.
-                _ => true,
+                // These first give the remaining voters the time to connect.
+                Call::AddLearner | Call::Remove => began.elapsed() >= RECONNECTION && !self.is_calm(),
+                _ => false,
             },
-            Error::Unavailable(_) if self.is_calm.load(Relaxed) => false,
+            Error::Unavailable(_) if self.is_calm() => false,
             Error::Unavailable(_) if call == Call::TransferLeadership => true,
             Error::Unavailable(_) => began.elapsed() >= TIMEOUT.get() || call == Call::Ready && full_at.is_some(),
             Error::Unknown(cause) => {
@@ -120,13 +152,5 @@ impl<S: OnReplicas> Cluster<S> {
             Error::Node(_) => call == Call::Snapshot && full_at >= Some(began),
             Error::Machine(_) | Error::Removed | Error::Diverged(_) => false,
         }
-    }
-}
-
-/// Returns the output of a future that is ready.
-fn now<T>(future: impl Future<Output = T>) -> Option<T> {
-    match pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
-        Poll::Ready(output) => Some(output),
-        Poll::Pending => None,
     }
 }

@@ -9,7 +9,7 @@ use super::cluster::Cluster;
 use super::deployment::{Deployment, OnReplicas, Origin};
 use super::mistakes::Mistake;
 use super::operator::Target;
-use super::outcomes::Kind;
+use super::outcomes::{Call, Kind};
 use super::run::Run;
 use super::service::{Exit, Service};
 use crate::runtime::env::lock;
@@ -162,10 +162,10 @@ impl Service for Holders {
     ) -> Result<Handle, Exit> {
         let options = cluster.options(id, config, mistake.as_ref());
         if cluster.service.has_data {
-            let data = Replicated::open(Writes::default(), options).await?;
+            let data = cluster.counted(Call::Open, Replicated::open(Writes::default(), options).await)?;
             Ok(Handle { locks: data.locks(), data: Some(data) })
         } else {
-            Ok(Handle { locks: Locks::open(options).await?, data: None })
+            Ok(Handle { locks: cluster.counted(Call::Open, Locks::open(options).await)?, data: None })
         }
     }
 
@@ -173,8 +173,8 @@ impl Service for Holders {
         cluster.watch_status(id, locks).await
     }
 
-    async fn shutdown(locks: &Handle) {
-        let _ = locks.shutdown().await;
+    async fn shutdown(cluster: &Cluster<Self>, locks: &Handle) {
+        let _ = cluster.counted(Call::Shutdown, locks.shutdown().await);
     }
 
     async fn change(cluster: &Cluster<Self>, id: usize, adds: bool) -> Result<(), String> {

@@ -14,7 +14,7 @@ use super::cluster::Cluster;
 use super::deployment::{Deployment, OnReplicas, Origin};
 use super::mistakes::Mistake;
 use super::operator::Target;
-use super::outcomes::Kind;
+use super::outcomes::{Call, Kind};
 use super::run::Run;
 use super::service::{Exit, Service};
 use crate::bytes::Bytes;
@@ -257,7 +257,7 @@ impl Service for Replicas {
         cluster.note_deployment();
         lock(&cluster.service.seen_at_start).insert(id, cluster.service.seen());
         let observer = cluster.observer(id, release, mistake.as_ref());
-        Ok((release.opener)(cluster.with_key_options(options), observer).await?)
+        Ok(cluster.counted(Call::Open, (release.opener)(cluster.with_key_options(options), observer).await)?)
     }
 
     async fn watch(cluster: &Arc<Cluster<Self>>, id: usize, replica: &Handle) -> Exit {
@@ -265,8 +265,8 @@ impl Service for Replicas {
         exit
     }
 
-    async fn shutdown(replica: &Handle) {
-        let _ = replica.shutdown().await;
+    async fn shutdown(cluster: &Cluster<Self>, replica: &Handle) {
+        let _ = cluster.counted(Call::Shutdown, replica.shutdown().await);
     }
 
     async fn change(cluster: &Cluster<Self>, id: usize, adds: bool) -> Result<(), String> {

@@ -9,6 +9,10 @@ use crate::runtime::scenario::operator::Target;
 use crate::runtime::scenario::outcomes::Call;
 use crate::runtime::scenario::service::Service;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+use std::time::Duration;
+
+/// The time within which a process has introduced itself to its peers, if there are no faults.
+const INTRODUCTIONS: Duration = Duration::from_secs(30);
 
 #[derive(Default)]
 pub(super) struct Rollout {
@@ -82,7 +86,9 @@ impl Cluster<Replicas> {
     pub(super) async fn confirm(&self, id: usize, replica: &Handle) -> Result<(), Error> {
         let confirmations = &self.service.rollout.confirmations;
         confirmations.fetch_add(1, Relaxed);
-        let confirmed = self.judged(id, replica, Call::ConfirmVersion, replica.confirm_version(1)).await;
+        let may_be_invalid = || !self.is_known_to_be_upgraded();
+        let confirmation = replica.confirm_version(1);
+        let confirmed = self.judged_unless(id, replica, Call::ConfirmVersion, may_be_invalid, confirmation).await;
         match &confirmed {
             Ok(()) if observed::version_in_effect(replica) == 0 => {
                 self.run.fail(format!("a version is confirmed, but not in effect: on {}", self.name(id)));
@@ -93,6 +99,15 @@ impl Cluster<Replicas> {
             Err(_) => {}
         }
         confirmed
+    }
+
+    /// Returns whether all members run the next release, and have had the time to tell one another.
+    fn is_known_to_be_upgraded(&self) -> bool {
+        let is_doubtful = |member: &Member<Handle>| {
+            let has_met_peers = member.handle.is_some() && member.started.elapsed() > INTRODUCTIONS;
+            !member.is_removed && !(member.is_upgraded && member.is_healthy() && has_met_peers)
+        };
+        !self.run.has_faults() && self.those(is_doubtful).is_empty()
     }
 
     /// Upgrades all members, and fails until the next release has taken effect.

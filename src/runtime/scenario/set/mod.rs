@@ -6,13 +6,16 @@ mod releases;
 use super::cluster::{Cluster, within};
 use super::member::Member;
 use super::mistakes::Mistake;
+use super::node_refusals::OnNodes;
 use super::operator::Target;
+use super::outcomes::{Call, Kind};
 use super::service::{Exit, Service, had_no_effect};
+use crate::crdt::Refusal;
 use crate::event::Data;
 use crate::runtime::env::lock;
 use crate::runtime::host;
 use crate::runtime::lock::Locks;
-use crate::runtime::node::Config;
+use crate::runtime::node::{self, CallError, Config};
 use crate::runtime::replica::Options;
 use operations::{Backup, HOLDOUT};
 use releases::{Element, Handle, on_replica};
@@ -75,7 +78,8 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Set<V>> {
     async fn read(&self, id: usize, replica: &Handle<V>, limit: Duration) -> Result<BTreeSet<Element<V>>, String> {
         let losses = self.member(id, |member| member.losses);
         let started = self.run.next_number();
-        let set = timeout(limit, replica.read()).await.map_err(|error| error.to_string())?;
+        let read = self.judged_on_node(id, replica, Call::CrdtRead, replica.read());
+        let set = timeout(limit, read).await.map_err(|error| error.to_string())?;
         let set = set.map_err(|error| error.to_string())?;
         let status = on_replica!(replica, it => it.status());
         if status.cannot_read || status.peers.values().any(|peer| peer.state_differs || peer.cannot_read) {
@@ -109,7 +113,16 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Set<V>> {
     ) -> Result<(), String> {
         let losses = self.member(id, |member| member.losses);
         lock(&self.service.edits).insert(element.clone(), LastEdit { adds, acknowledged: None });
-        let edited = timeout(limit, replica.edit(element.clone(), adds)).await;
+        let edit = async {
+            match element {
+                Element::Plain(_) => {
+                    self.judged_on_node(id, replica, Call::CrdtEdit, replica.edit(element.clone(), adds)).await
+                }
+                // It is refused until this replica knows that all peers run the next release.
+                Element::Novel(_) => replica.edit(element.clone(), adds).await,
+            }
+        };
+        let edited = timeout(limit, edit).await;
         let edited = edited.map_err(|_| format!("{} does not answer", self.name(id)))?;
         if adds && edited.as_ref().is_err_and(had_no_effect) {
             // The element is foreign if it appears anywhere.
@@ -121,6 +134,23 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Set<V>> {
             last.acknowledged = Some(Acknowledgment { author: Some((id, losses)), number: self.run.next_number() });
         }
         Ok(())
+    }
+}
+
+impl<V: Data + Serialize + DeserializeOwned> OnNodes for Set<V> {
+    type Refusal = Refusal;
+
+    async fn stopped(replica: &Self::Handle) -> node::Error {
+        on_replica!(replica, it => it.stopped().await)
+    }
+
+    /// A set takes every edit.
+    fn explain(_: &Cluster<Self>, _: &Refusal) -> Option<Kind> {
+        None
+    }
+
+    fn mistake(error: &CallError<Refusal>) -> Option<Kind> {
+        matches!(error, CallError::Node(node::Error::Encoding(_))).then_some(Kind::Encoding)
     }
 }
 
@@ -176,7 +206,10 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
         loop {
             tokio::select! {
                 biased;
-                error = async { on_replica!(replica, it => it.stopped().await) } => return error.into(),
+                error = Self::stopped(replica) => {
+                    cluster.call_stopped_set(id, replica);
+                    return error.into();
+                }
                 Ok(()) = versions.changed() => {}
             }
             let version = versions.borrow_and_update().clone();
@@ -189,7 +222,7 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
         }
     }
 
-    async fn shutdown(replica: &Self::Handle) {
+    async fn shutdown(_: &Cluster<Self>, replica: &Self::Handle) {
         let _ = on_replica!(replica, it => it.shutdown().await);
     }
 
@@ -217,6 +250,10 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
     async fn call(cluster: &Cluster<Self>) {
         let Some((id, replica)) = cluster.pick() else { return };
         let run = &cluster.run;
+        if run.one_in(8) {
+            let ready = async { on_replica!(&replica, it => it.ready().await) };
+            let _ = timeout(run.deadline(), cluster.probe_node(id, &replica, Call::CrdtReady, ready)).await;
+        }
         let set = cluster.read(id, &replica, run.deadline()).await.unwrap_or_default();
         // The set stays small enough to be read at each call.
         let odds = if set.len() < 100 { 3 } else { 1 };

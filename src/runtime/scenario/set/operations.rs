@@ -7,13 +7,16 @@ use super::releases::{Element, Handle, Start, on_replica};
 use super::{Acknowledgment, LastEdit, PROBE, Set};
 use crate::event::Data;
 use crate::runtime::env::lock;
+use crate::runtime::node::{self, CallError};
 use crate::runtime::scenario::cluster::{Cluster, within};
 use crate::runtime::scenario::member::Member;
 use crate::runtime::scenario::mistakes::Mistake;
 use crate::runtime::scenario::operator::Target;
+use crate::runtime::scenario::outcomes::{Call, Kind};
 use serde::{Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::time::timeout;
 
@@ -66,10 +69,24 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Set<V>> {
         }
         let element = Element::Novel((self.service.element)(self.run.next_number()));
         // If it is accepted, the element is foreign.
-        let edited = timeout(self.run.deadline(), replica.edit(element, true)).await;
-        if matches!(edited, Ok(Ok(()))) {
-            self.run.fail(format!("an edit that a peer cannot read is accepted: {}", self.name(id)));
-        }
+        let edit = self.refused_on_node(id, replica, Call::CrdtEdit, Kind::Encoding, replica.edit(element, true));
+        let _ = timeout(self.run.deadline(), edit).await;
+    }
+
+    /// Every call on a replica that has stopped must fail.
+    pub(super) fn call_stopped_set(self: &Arc<Self>, id: usize, replica: &Handle<V>) {
+        let cluster = self.clone();
+        let replica = replica.clone();
+        self.start_client(async move {
+            let edit = replica.edit(cluster.new_element(), true);
+            cluster.refused_on_node(id, &replica, Call::CrdtEdit, Kind::Node, edit).await;
+            cluster.refused_on_node(id, &replica, Call::CrdtRead, Kind::Node, replica.read()).await;
+            let file = cluster.directory(id).with_file_name("backup");
+            let backup = async { on_replica!(&replica, it => it.backup(file).await) };
+            cluster.refused_on_node(id, &replica, Call::CrdtBackup, Kind::Node, backup).await;
+            let ready = async { Ok(on_replica!(&replica, it => it.ready().await)?) };
+            cluster.refused_on_node(id, &replica, Call::CrdtReady, Kind::Node, ready).await;
+        });
     }
 }
 
@@ -104,7 +121,17 @@ impl<V: Data + Serialize + DeserializeOwned> Target<Set<V>> {
         }
         let losses = self.member(|member| member.losses);
         let started = cluster.run.next_number();
-        let write = |file| async move { on_replica!(&replica, it => it.backup(file).await.ok()) };
+        let caller = cluster.clone();
+        let write = |file, machine| async move {
+            let backup = async { on_replica!(&replica, it => it.backup(file).await) };
+            let result = caller.judged_on_node(id, &replica, Call::CrdtBackup, backup).await;
+            if let Err(error @ CallError::Node(node::Error::Backup(_))) = &result
+                && !caller.run.has_disk_failed(machine)
+            {
+                caller.run.fail(format!("an error has no cause: a backup of {}: {error}", caller.name(id)));
+            }
+            result.ok()
+        };
         let Some((file, _)) = self.write_backup(write).await else { return };
         let is_included = |it: Acknowledgment| it.is_known_to(id, losses) && it.number < started;
         let edits = lock(&cluster.service.edits);
