@@ -73,6 +73,11 @@ async fn an_old_copy_is_refused(engine: Engine) {
         copy(&cluster.path(9), &cluster.path(2));
         assert_lost(refusal(&cluster, 2).await);
     }
+    // A service manager restarts it more often than storage remembers its starts.
+    for _ in 0..50 {
+        let refused = tokio::time::timeout(Duration::from_secs(30), refusal(&cluster, 2)).await;
+        assert_lost(refused.expect("the old copy is accepted"));
+    }
     cluster.start(1).await;
     assert_eq!(cluster.list(1).await, [7]);
 }

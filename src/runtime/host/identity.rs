@@ -292,6 +292,20 @@ impl Introductions for Members {
         live.accusers.len() > faulty
     }
 
+    fn note_rollback(&self, peer: Id, is_rolled_back: bool) {
+        let peer = usize::from(peer);
+        let mut record = self.record();
+        let has_changed = if is_rolled_back { record.outrun_by.insert(peer) } else { record.outrun_by.remove(&peer) };
+        drop(record);
+        if has_changed {
+            self.notify();
+        }
+    }
+
+    fn is_old_copy(&self) -> bool {
+        !self.record().outrun_by.is_empty()
+    }
+
     fn needs_gossip(&self) -> bool {
         // Each exchange of views also repeats the introductions, which carry the founders' confirmations.
         let is_founding = self.record().founding.is_some();

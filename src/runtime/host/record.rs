@@ -82,6 +82,9 @@ pub(in crate::runtime) struct Record {
     /// Whether a peer has refused this storage before its admission.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub was_refused: bool,
+    /// The peers that have seen a position that this storage lacks, so that it is an old copy.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub outrun_by: BTreeSet<usize>,
     /// The last incarnation that may have begun before the admission.
     #[serde(default)]
     pub waiting_incarnation: u64,
@@ -129,6 +132,7 @@ impl Record {
             edited: BTreeMap::new(),
             unconfirmed: BTreeSet::new(),
             was_refused: false,
+            outrun_by: BTreeSet::new(),
             waiting_incarnation: 0,
             founding: None,
             stores: BTreeMap::new(),

@@ -83,6 +83,12 @@ impl History {
         is_marked && moment.record <= end
     }
 
+    /// Returns whether the incarnation of `moment` is too old to be remembered. [`contains`](Self::contains) then gives
+    /// it the benefit of the doubt.
+    pub(in crate::runtime) fn has_forgotten(&self, moment: &Moment) -> bool {
+        self.past().beginnings.first().is_some_and(|oldest| moment.incarnation < oldest.incarnation)
+    }
+
     fn past(&self) -> MutexGuard<'_, Past> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -68,6 +68,12 @@ pub(in crate::runtime) trait Introductions: Debug + Send + Sync + 'static {
     /// Notes that `peer` has rejected this node's storage, and returns whether the evidence of a loss now suffices.
     fn believes_refusal(&self, peer: Id) -> bool;
 
+    /// Notes whether this node's storage lacks the position at which `peer` has last seen it.
+    fn note_rollback(&self, peer: Id, is_rolled_back: bool);
+
+    /// Returns whether that was so for any peer, also in an earlier run.
+    fn is_old_copy(&self) -> bool;
+
     /// Returns whether this node may have just replaced one that the caller knew, even if the caller seems to belong to
     /// another cluster. A node without a host sends no introduction.
     fn may_have_replaced(&self, peer: Id, introduction: Option<&[u8]>) -> bool;

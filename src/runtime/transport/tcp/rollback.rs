@@ -37,7 +37,7 @@ impl Known {
     {
         say(stream, &Meeting { now: self.position(), seen: self.others.last_seen(peer) }).await?;
         let Meeting { now, seen } = hear(stream).await?;
-        let remembers = seen.is_none_or(|seen| self.history.contains(&seen));
+        let remembers = seen.is_none_or(|seen| self.remembers(peer, seen));
         say(stream, &remembers).await?;
         let is_remembered: bool = hear(stream).await?;
         if !remembers {

@@ -90,6 +90,18 @@ impl Known {
         Some(position)
     }
 
+    /// Returns whether this node's storage has been at the position at which `peer` has last seen it.
+    pub(super) fn remembers(&self, peer: Id, seen: Moment) -> bool {
+        let remembers = self.history.contains(&seen);
+        let Some(host) = &self.host else { return remembers };
+        // An old copy that is restarted after each refusal would soon have pushed the evidence out of its history.
+        if remembers && self.history.has_forgotten(&seen) {
+            return !host.is_old_copy();
+        }
+        host.note_rollback(peer, !remembers);
+        remembers
+    }
+
     /// Records that a peer has rejected this node's storage.
     pub(super) fn refused_by(&self, peer: Id) {
         if self.host.as_ref().is_none_or(|host| host.believes_refusal(peer)) {
