@@ -414,6 +414,11 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         let supervisor = host.clone().map(supervise);
         let recovery = process.recovery.clone();
         process.throttle = parts.throttles_peers.then(Throttle::new);
+        let core = &process.core;
+        // The models allow a timeout at any time.
+        if let Some(election) = parts.rounds.as_ref().and_then(|rules| (rules.sole_election)(core.state(), core.id())) {
+            process.expire(election);
+        }
         let rounds = Rounds::new(parts.rounds.filter(|_| process.tape.is_none()));
         let gate = rounds.gate().clone();
         let run = Run {

@@ -128,6 +128,11 @@ impl<A: Module> Process<A> {
         self.handle(Input::Wire { from, message })
     }
 
+    /// Lets an armed timer expire now.
+    pub fn expire(&mut self, timer: A::Timer) {
+        self.timers.arm(timer, Instant::now(), Duration::ZERO);
+    }
+
     /// Moves the deadlines of all timers back by `delay`.
     pub fn postpone_timers(&mut self, delay: Duration) {
         self.timers.postpone(delay);

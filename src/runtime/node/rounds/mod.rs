@@ -32,6 +32,7 @@ use crate::runtime::env::Tunable;
 use crate::runtime::transport::Inbound;
 use crate::size;
 use pace::Pace;
+use stateright::actor::Id;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -46,6 +47,8 @@ pub struct RoundRules<A: Module> {
     pub(crate) is_forwarded_proposal: fn(&A::Wire) -> bool,
     /// Returns whether the process leads, and has entries that its followers were writing during its own save.
     pub(crate) awaits_quorum: fn(&A::State) -> bool,
+    /// Returns the election timer of a process that is a quorum by itself. It has no leader to wait for at its start.
+    pub(crate) sole_election: fn(&A::State, Id) -> Option<A::Timer>,
 }
 
 impl<M: StateMachine> RoundRules<Raft<M>> {
@@ -55,6 +58,9 @@ impl<M: StateMachine> RoundRules<Raft<M>> {
             is_proposal,
             is_forwarded_proposal: |message| matches!(message.body, raft::Body::Propose { .. }),
             awaits_quorum: |state| state.is_leader() && state.durable.log.last().index > state.commit,
+            sole_election: |state, id| {
+                is_sole_voter(state.configurations.current(), id).then_some(raft::Timer::Election)
+            },
         }
     }
 }
@@ -66,8 +72,13 @@ impl<M: StateMachine> RoundRules<MultiPaxos<M, Majority>> {
             is_proposal,
             is_forwarded_proposal: |message| matches!(message.body, multi_paxos::Body::Propose(..)),
             awaits_quorum: |_| false,
+            sole_election: |state, id| is_sole_voter(state.members, id).then_some(multi_paxos::Timer::Election),
         }
     }
+}
+
+fn is_sole_voter(configuration: raft::Configuration, id: Id) -> bool {
+    configuration.is_quorum([id].into_iter().collect())
 }
 
 fn is_proposal<C>(request: &raft::Request<C>) -> bool {

@@ -229,6 +229,7 @@ impl<E: Consensus> Wrapper<E> {
             },
             is_forwarded_proposal: |message| message.body.engine().is_some_and(E::round_rules().is_forwarded_proposal),
             awaits_quorum: |state| state.engine.as_ref().is_some_and(E::round_rules().awaits_quorum),
+            sole_election: |state, id| (E::round_rules().sole_election)(state.engine.as_ref()?, id),
         }
     }
 
