@@ -4,7 +4,7 @@
 //! acknowledgment. Nothing is encoded, checksummed or applied.
 
 use crate::Node;
-use crate::load::{Plan, Report, VALUE_BYTES};
+use crate::load::{Plan, Report};
 use rustix::event::{PollFd, PollFlags, poll};
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
@@ -53,7 +53,7 @@ struct Leader {
 
 impl Leader {
     fn run(&mut self, plan: Plan) -> io::Result<Report> {
-        let batch = vec![b'x'; plan.clients * VALUE_BYTES];
+        let batch = vec![b'x'; plan.clients * plan.value_bytes];
         let started = Instant::now();
         let mut latencies = Vec::new();
         while started.elapsed() < plan.duration {

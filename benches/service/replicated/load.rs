@@ -7,9 +7,6 @@ use std::time::{Duration, Instant};
 use synod_service_bench::Error;
 use tokio::task::JoinSet;
 
-/// A command puts a value of this many bytes under a random key.
-pub const VALUE_BYTES: usize = 100;
-
 /// A key and its value.
 pub type Put = (u64, String);
 
@@ -22,16 +19,18 @@ pub struct Plan {
     pub read_percent: u8,
     /// The number of keys.
     pub keys: u64,
+    /// A command puts a value of this many bytes under a random key.
+    pub value_bytes: usize,
 }
 
 impl Plan {
     pub fn to_line(self) -> String {
-        let Plan { clients, duration, pause, read_percent, keys } = self;
-        format!("{clients} {} {} {read_percent} {keys}", duration.as_millis(), pause.as_millis())
+        let Plan { clients, duration, pause, read_percent, keys, value_bytes } = self;
+        format!("{clients} {} {} {read_percent} {keys} {value_bytes}", duration.as_millis(), pause.as_millis())
     }
 
     pub fn parse(line: &str) -> Result<Self, Error> {
-        let [clients, duration, pause, read_percent, keys] = numbers(line)?[..] else {
+        let [clients, duration, pause, read_percent, keys, value_bytes] = numbers(line)?[..] else {
             return Err("invalid plan".into());
         };
         Ok(Plan {
@@ -40,6 +39,7 @@ impl Plan {
             pause: Duration::from_millis(pause),
             read_percent: read_percent.try_into()?,
             keys,
+            value_bytes: value_bytes.try_into()?,
         })
     }
 }
@@ -119,7 +119,7 @@ async fn client(service: impl Service, plan: Plan, started: Instant) -> Result<R
         if is_read {
             service.read(key).await?;
         } else {
-            service.put((key, "x".repeat(VALUE_BYTES))).await?;
+            service.put((key, "x".repeat(plan.value_bytes))).await?;
         }
         let ended = Instant::now();
         report.calls += 1;

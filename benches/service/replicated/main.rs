@@ -36,7 +36,9 @@ enum Side {
     Floor,
     /// raft-rs on raft-engine, without snapshots or recovery
     RaftRs,
-    /// The same, with the disk on a thread of its own, so that Raft goes on during a sync
+    /// The same, with the calls that arrive together in one entry
+    RaftRsPacked,
+    /// raft-rs with the disk on a thread of its own, so that Raft goes on during a sync
     RaftRsPipelined,
     /// `Replicated` with its default options
     Synod,
@@ -51,13 +53,13 @@ impl Side {
         let only_writes = arguments.read_percent == 0;
         match self {
             Side::Floor => only_writes && !arguments.all_nodes && arguments.pause_ms == 0,
-            Side::RaftRs | Side::RaftRsPipelined => only_writes,
+            Side::RaftRs | Side::RaftRsPacked | Side::RaftRsPipelined => only_writes,
             Side::Synod => true,
         }
     }
 }
 
-/// Benchmarks `Replicated` against a floor and raft-rs: three processes on loopback, with commands of 100 bytes.
+/// Benchmarks `Replicated` against a floor and raft-rs: three processes on loopback.
 #[derive(Debug, Parser)]
 struct Arguments {
     /// The sides to measure [default: all that support the load]
@@ -66,6 +68,9 @@ struct Arguments {
     /// Numbers of concurrent clients to measure
     #[arg(long, value_name = "N,…", value_delimiter = ',', default_value = "1,64,1024")]
     clients: Vec<NonZeroUsize>,
+    /// Sizes of the values to measure
+    #[arg(long, value_name = "BYTES,…", value_delimiter = ',', default_value = "100,1000")]
+    value_bytes: Vec<usize>,
     /// Spread the clients over all nodes, instead of calling the leader
     #[arg(long)]
     all_nodes: bool,
@@ -121,7 +126,7 @@ fn serve(node: Node) -> Result<(), Error> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     match node.side {
         Side::Floor => floor::serve(&node),
-        Side::RaftRs | Side::RaftRsPipelined => runtime.block_on(raft_rs::serve(node)),
+        Side::RaftRs | Side::RaftRsPacked | Side::RaftRsPipelined => runtime.block_on(raft_rs::serve(node)),
         Side::Synod => runtime.block_on(synod::serve(&node)),
     }
 }
@@ -141,14 +146,16 @@ fn compare(arguments: &Arguments) -> Result<(), Error> {
     }
     let unit = if arguments.sync_ms.is_some() { "syncs" } else { "ms" };
     println!("load {}; CPU time and bytes are for each call, of the three nodes together", machine::load());
-    println!("clients  side               per second  p50 {unit:<5}  p99 {unit:<5}     CPU µs      bytes");
-    for clients in &arguments.clients {
+    println!("  value  clients  side               per second  p50 {unit:<5}  p99 {unit:<5}     CPU µs      bytes");
+    let loads = arguments.value_bytes.iter().flat_map(|bytes| arguments.clients.iter().map(move |it| (*bytes, it)));
+    for (value_bytes, clients) in loads {
         let plan = Plan {
             clients: clients.get(),
             duration: Duration::from_secs(arguments.seconds),
             pause: Duration::from_millis(arguments.pause_ms),
             read_percent: arguments.read_percent,
             keys: arguments.keys,
+            value_bytes,
         };
         let mut results = vec![Vec::new(); sides.len()];
         for _ in 0..arguments.rounds.get() {
@@ -157,7 +164,14 @@ fn compare(arguments: &Arguments) -> Result<(), Error> {
             }
         }
         for (side, rounds) in sides.iter().zip(&results) {
-            println!("{clients:>7}  {:<18}{}", side.name(), row(rounds, arguments.sync_ms.unwrap_or(1)));
+            let figures = row(rounds, arguments.sync_ms.unwrap_or(1));
+            println!("{value_bytes:>7}  {clients:>7}  {:<18}{figures}", side.name());
+        }
+        let rounds_of = |side| sides.iter().position(|it| *it == side).map(|position| &results[position]);
+        for peer in [Side::RaftRs, Side::RaftRsPacked] {
+            if let Some((ours, theirs)) = rounds_of(Side::Synod).zip(rounds_of(peer)) {
+                println!("{:18}{:<18}{}", "", format!("÷ {}", peer.name()), ratios(ours, theirs));
+            }
         }
     }
     Ok(())
@@ -172,4 +186,17 @@ fn row(rounds: &[Figures], unit_ms: u64) -> String {
     let processor = of(|figures| figures.processor_seconds) * 1e6;
     let bytes = of(|figures| figures.bytes);
     format!("{rate:>11.0}{p50:>11.2}{p99:>11.2}{processor:>11.1}{bytes:>11.0}")
+}
+
+/// Formats our medians as multiples of the peer's.
+fn ratios(ours: &[Figures], theirs: &[Figures]) -> String {
+    let columns: [fn(&Figures) -> f64; 5] = [
+        |figures| figures.rate,
+        |figures| figures.p50.as_secs_f64(),
+        |figures| figures.p99.as_secs_f64(),
+        |figures| figures.processor_seconds,
+        |figures| figures.bytes,
+    ];
+    let ratio = |figure| median(ours.iter().map(figure)) / median(theirs.iter().map(figure));
+    String::from_iter(columns.map(|figure| format!("{:>11.2}", ratio(figure))))
 }

@@ -17,7 +17,7 @@ use synod_service_bench::Error;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 
-/// The number of entries that a compaction retains, and that are applied between two: about Synod's 16 MiB.
+/// The number of commands that a compaction retains, and that are applied between two: about Synod's 16 MiB.
 const RETAINED: u64 = 70_000;
 
 /// The context of an entry is the ID of the server that waits for it. A static slice needs no allocation.
@@ -39,7 +39,12 @@ pub struct Server {
     callers: VecDeque<oneshot::Sender<()>>,
     clients: Handle,
     map: HashMap<u64, String>,
-    compacted: u64,
+    /// Whether the calls that arrive together share an entry.
+    packs: bool,
+    /// The entry up to which the next compaction removes the log.
+    mark: u64,
+    /// The number of commands that were applied after it.
+    since_mark: u64,
 }
 
 impl Server {
@@ -55,6 +60,7 @@ impl Server {
         let election_tick = if id == 1 { 10 } else { 100 };
         let config = Config { id, election_tick, heartbeat_tick: 1, max_size_per_msg: 1 << 20, ..Config::default() };
         let storage = MemStorage::new_with_conf_state((vec![1, 2, 3], vec![]));
+        let packs = node.side == Side::RaftRsPacked;
         let mut node = RawNode::new(&config, storage, &slog::Logger::root(slog::Discard, slog::o!()))?;
         node.skip_bcast_commit(true);
         Ok(Server {
@@ -66,7 +72,9 @@ impl Server {
             callers: VecDeque::new(),
             clients,
             map: HashMap::new(),
-            compacted: 0,
+            packs,
+            mark: 0,
+            since_mark: 0,
         })
     }
 
@@ -80,11 +88,12 @@ impl Server {
         for event in events {
             match event {
                 Event::Propose(calls) => {
-                    for (data, caller) in calls {
+                    let (commands, callers): (Vec<_>, Vec<_>) = calls.into_iter().unzip();
+                    for data in if self.packs { vec![commands.concat()] } else { commands } {
                         let context = self.context().into();
                         proposal.entries.push(Entry { data: data.into(), context, ..Entry::default() });
-                        self.callers.push_back(caller);
                     }
+                    self.callers.extend(callers);
                 }
                 Event::Message(message) => {
                     // A follower that proposes must hear of each commit at once.
@@ -159,22 +168,28 @@ impl Server {
 
     fn apply(&mut self, entries: Vec<Entry>) -> Result<(), Error> {
         let mut answered = Vec::new();
-        for entry in entries.iter().filter(|entry| !entry.data.is_empty()) {
-            let (key, value): Put = postcard::from_bytes(&entry.data)?;
-            self.map.insert(key, value);
-            if entry.context == self.context() {
-                answered.extend(self.callers.pop_front());
+        for entry in &entries {
+            let mut commands = &entry.data[..];
+            while !commands.is_empty() {
+                let ((key, value), rest): (Put, _) = postcard::take_from_bytes(commands)?;
+                commands = rest;
+                self.map.insert(key, value);
+                self.since_mark += 1;
+                if entry.context == self.context() {
+                    answered.extend(self.callers.pop_front());
+                }
             }
         }
         // Answers, too, cross between the threads in batches.
         if !answered.is_empty() {
             self.clients.spawn(async move { answered.into_iter().for_each(|caller| _ = caller.send(())) });
         }
-        if entries.last().is_some_and(|entry| entry.index > self.compacted + 2 * RETAINED) {
-            self.compacted += RETAINED;
-            self.node.mut_store().wl().compact(self.compacted)?;
-            self.engine.compact_to(GROUP, self.compacted);
+        if let Some(last) = entries.last().filter(|_| self.since_mark > RETAINED) {
+            self.node.mut_store().wl().compact(self.mark)?;
+            self.engine.compact_to(GROUP, self.mark);
             self.engine.purge_expired_files()?;
+            self.mark = last.index;
+            self.since_mark = 0;
         }
         Ok(())
     }
