@@ -1,14 +1,17 @@
 //! Proposals, reads and the stream of applied commands.
 
-use crate::cluster::{Cluster, Command, assert_truthful, bounded, push, until_some};
+use crate::cluster::{Cluster, Command, List, assert_truthful, bounded, push, until_some};
 use std::time::Duration;
 use synod::runtime::node;
-use synod::runtime::replica::{COMMAND_LIMIT, Engine, Error, Options, Outcome};
+use synod::runtime::replica::{COMMAND_LIMIT, Engine, Error, Options, Outcome, Replica, Sandbox};
+use tokio::time::{Instant, sleep};
 
 on_both_engines!(
     start_paused = true;
     commands_in_flight_survive_their_leader,
     ten_thousand_proposals_and_large_commands,
+    calls_that_arrive_together_share_an_entry_and_survive_a_restart,
+    a_sole_voter_serves_without_an_election_timeout,
     cancelled_calls_apply_at_most_once,
     without_a_quorum_errors_tell_the_truth,
     snapshots_serve_a_lagging_follower_and_a_restart,
@@ -48,6 +51,40 @@ async fn ten_thousand_proposals_and_large_commands(engine: Engine) {
     results.extend(cluster.propose(follower, 10_200..10_202, COMMAND_LIMIT - 8).join_all().await);
     assert!(results.iter().all(|(_, result)| result.is_ok()));
     assert_truthful(&results, &cluster.list((follower + 1) % 3).await);
+}
+
+async fn calls_that_arrive_together_share_an_entry_and_survive_a_restart(engine: Engine) {
+    let mut cluster = Cluster::simulated(engine).started().await;
+    let last_entry = async |cluster: &Cluster| {
+        sleep(Duration::from_secs(1)).await;
+        cluster[0].status().borrow().last_log_index
+    };
+    let mut results = Vec::new();
+    for id in 0..3 {
+        let before = last_entry(&cluster).await;
+        let first = 1000 * id as u64;
+        results.extend(cluster.propose(id, first..first + 1000, 0).join_all().await);
+        let entries = last_entry(&cluster).await - before;
+        assert!(entries < 50, "1,000 commands took {entries} entries");
+    }
+    assert!(results.iter().all(|(_, result)| result.is_ok()));
+    let sandbox = cluster.sandbox.clone().unwrap();
+    for replica in std::mem::take(&mut cluster.replicas).values() {
+        sandbox.crash(replica).await;
+    }
+    let cluster = cluster.started().await;
+    assert_truthful(&results, &cluster.list(2).await);
+}
+
+async fn a_sole_voter_serves_without_an_election_timeout(engine: Engine) {
+    let sandbox = Sandbox::new(1);
+    for number in 0..3 {
+        let replica = Replica::open(List::default(), sandbox.options(0).engine(engine)).await.unwrap();
+        let opened = Instant::now();
+        assert_eq!(replica.propose(push(number)).await.unwrap(), [number + 1]);
+        assert!(opened.elapsed() < Duration::from_millis(100), "start {number} took {:?}", opened.elapsed());
+        replica.shutdown().await.unwrap();
+    }
 }
 
 async fn cancelled_calls_apply_at_most_once(engine: Engine) {

@@ -24,6 +24,7 @@ macro_rules! on_both_engines {
 
 mod applications;
 mod backups;
+mod busy_machines;
 mod calls;
 mod cluster;
 mod deployments;

@@ -41,7 +41,7 @@ fn roll(cluster: Cluster, initial: &[u64]) {
     trial.replace(0, Build::New, Cluster::kill);
     trial.replace(1, Build::New, Cluster::stop);
 
-    // From here on, the next key starts a clock that the old build cannot decode.
+    // From here on, the log has packs and a clock of the keys, which the old build cannot decode.
     trial.replace(2, Build::New, Cluster::stop);
     trial.replace(0, Build::New, Cluster::kill);
     trial.finish(initial);

@@ -115,6 +115,29 @@ async fn a_holder_that_exits_crashes_or_is_cut_off_loses_the_lock_within_its_lea
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_shutdown_releases_dropped_guards_and_the_places_of_dropped_calls() {
+    for id in 0..3 {
+        let all = open(&Sandbox::new(3)).await;
+        let guard = all[id].acquire("lock").await.unwrap();
+        let mut queued = Box::pin(all[id].acquire("lock"));
+        assert!(timeout(SECOND, &mut queued).await.is_err());
+        drop((queued, guard));
+        all[id].shutdown().await.unwrap();
+        assert_eq!(queue(&all[(id + 1) % 3]).await, []);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_release_without_a_majority_delays_a_shutdown_only_briefly() {
+    let sandbox = Sandbox::new(3);
+    let all = open(&sandbox).await;
+    let guard = all[0].acquire("lock").await.unwrap();
+    sandbox.partition([0]);
+    drop(guard);
+    timeout(6 * SECOND, all[0].shutdown()).await.unwrap().unwrap();
+}
+
+#[tokio::test(start_paused = true)]
 async fn tokens_grow_across_restarts_of_all_replicas() {
     let (sandbox, mut last) = (Sandbox::new(3), 0);
     for is_clean in [false, true, false] {

@@ -30,6 +30,9 @@ const NAMED_SESSIONS: &str = "named sessions";
 /// A part of a replica's snapshot may have 4 GiB or more.
 const LONG_PARTS: &str = "long parts";
 
+/// An entry of a replica's log may have several commands.
+const PACKS: &str = "packs";
+
 /// What a node says about its release.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(default)]
@@ -49,7 +52,7 @@ impl Announcement {
     pub fn of_this_release() -> Self {
         let started = BTreeSet::from(BASELINE.map(String::from));
         let mut features = started.clone();
-        features.extend([KEY_CLOCK, NAMED_SESSIONS, LONG_PARTS].map(String::from));
+        features.extend([KEY_CLOCK, NAMED_SESSIONS, LONG_PARTS, PACKS].map(String::from));
         Announcement { version: Some(VERSION.into()), features, started, membership: 0 }
     }
 
@@ -115,6 +118,11 @@ impl Members {
     /// Returns whether all members can read a snapshot with a part of 4 GiB or more.
     pub(in crate::runtime) fn has_long_parts(&self) -> bool {
         self.live().started.contains(LONG_PARTS)
+    }
+
+    /// Returns whether all members can read an entry of a replica's log that has several commands.
+    pub(in crate::runtime) fn has_packs(&self) -> bool {
+        self.live().started.contains(PACKS)
     }
 
     /// Returns the version of Synod that each member has announced last, including this node. It is `None` for a member

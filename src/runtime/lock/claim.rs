@@ -1,12 +1,12 @@
 //! The task of one call for a lock: it queues a lease, renews it while the caller waits or holds, and releases it.
 
-use super::guard::{LeaseGuard, passed};
+use super::guard::{Ticket, passed};
 use crate::runtime::env::invariant;
 use crate::runtime::node;
-use crate::runtime::replica::Error;
 use crate::runtime::replica::locks::carrier::Carrier;
 use crate::runtime::replica::locks::monitor::TICK;
 use crate::runtime::replica::locks::{Change, Claim, Command};
+use crate::runtime::replica::{Error, Replica};
 use crate::service::key_value::keyspace::LEASES;
 use std::ops::Add;
 use std::time::Duration;
@@ -14,7 +14,13 @@ use tokio::sync::{oneshot, watch};
 use tokio::time::{Instant, sleep};
 
 /// Gets `None` if the lock is taken and the caller does not wait.
-pub(super) type Caller = oneshot::Sender<Result<Option<LeaseGuard>, Error>>;
+pub(super) type Caller = oneshot::Sender<Result<Option<Grant>, Error>>;
+
+/// What the caller needs for its guard.
+pub(super) struct Grant {
+    pub token: u64,
+    pub deadline: watch::Receiver<Instant>,
+}
 
 /// Returns the time until which a lease is safe to use, given when its last successful renewal was *sent*. The last
 /// tenth allows for the drift of clocks, and for the holder to stop.
@@ -28,6 +34,8 @@ fn is_transient(error: &Error) -> bool {
 }
 
 pub(super) struct Task {
+    /// Keeps the replica running until the lease is released.
+    pub replica: Replica<(), ()>,
     pub carrier: Carrier,
     pub claim: Claim,
     pub ttl: Duration,
@@ -35,7 +43,8 @@ pub(super) struct Task {
 }
 
 impl Task {
-    pub async fn run(self, mut caller: Caller) {
+    /// `released` gets a ticket when the caller drops its call or its guard.
+    pub async fn run(self, mut caller: Caller, mut released: oneshot::Receiver<Ticket>) {
         while !caller.is_closed() {
             let sent = self.now();
             let ttl_millis = self.ttl.as_millis() as u64;
@@ -54,7 +63,7 @@ impl Task {
             let is_full = !table.queues().leases().has_room();
             drop(table);
             match lease {
-                Some(lease) => match self.use_lease(lease, sent, caller).await {
+                Some(lease) => match self.use_lease(lease, sent, caller, &mut released).await {
                     Some(waiting) => caller = waiting,
                     None => return,
                 },
@@ -70,12 +79,18 @@ impl Task {
     }
 
     /// Returns the caller if the lease has ended or was revoked before its turn.
-    async fn use_lease(&self, lease: u64, sent: Instant, mut caller: Caller) -> Option<Caller> {
+    async fn use_lease(
+        &self,
+        lease: u64,
+        sent: Instant,
+        mut caller: Caller,
+        released: &mut oneshot::Receiver<Ticket>,
+    ) -> Option<Caller> {
         let view = self.carrier.view();
         let (extend, mut deadline) = watch::channel(deadline(sent, self.ttl));
         let mut renewals = Box::pin(self.renew_until_revoked(lease, sent, extend));
         let turn = async {
-            view.turn(&self.claim.name, lease).await;
+            view.turn(lease).await;
             let _ = deadline.wait_for(|deadline| *deadline > self.now() + self.ttl / 3).await;
         };
         let has_ended = tokio::select! {
@@ -94,20 +109,18 @@ impl Task {
             }
             return Some(caller);
         }
-        let (release, mut released) = oneshot::channel();
-        let guard = LeaseGuard { token: lease, clock: view.clock, deadline: deadline.clone(), release };
-        // A caller that has left drops the guard, which releases the lease.
-        drop(caller.send(Ok(Some(guard))));
+        // A caller that has left has also asked for the release.
+        drop(caller.send(Ok(Some(Grant { token: lease, deadline: deadline.clone() }))));
         // This drops the renewals, which tells the guard that the lock is lost.
-        let releaser = tokio::select! {
+        let ticket = tokio::select! {
             biased;
             () = passed(view.clock, deadline) => None,
-            sender = &mut released => Some(sender),
+            ticket = &mut *released => Some(ticket),
             () = renewals => None,
         };
         // The holder of a lost lock may still be stopping its work.
-        let _releaser = match releaser {
-            Some(sender) => sender,
+        let _ticket = match ticket {
+            Some(ticket) => ticket,
             None => released.await,
         };
         self.release(lease).await;
@@ -123,7 +136,7 @@ impl Task {
     async fn renew_until_revoked(&self, lease: u64, renewed: Instant, extend: watch::Sender<Instant>) {
         tokio::select! {
             biased;
-            _ = self.carrier.replica().stopped() => {}
+            _ = self.replica.stopped() => {}
             () = self.carrier.view().revoked(lease) => {}
             () = self.renew(lease, renewed, extend) => {}
         }

@@ -6,7 +6,8 @@ use tokio::time::Instant;
 
 /// The possession of one of the [`Locks`](super::Locks). Its lease is renewed in the background.
 ///
-/// Dropping the guard releases the lock in the background. If the process exits first, the lease expires instead.
+/// Dropping the guard releases the lock in the background, which [`shutdown`](super::Locks::shutdown) completes. If the
+/// process exits first, the lease expires instead.
 #[derive(Debug)]
 #[must_use = "the lock is released when its guard is dropped"]
 pub struct LeaseGuard {
@@ -14,8 +15,45 @@ pub struct LeaseGuard {
     pub(super) clock: Clock,
     /// The time before which the lease cannot expire. The channel is closed when the renewals end.
     pub(super) deadline: watch::Receiver<Instant>,
-    /// Dropped to release the lock. A sender that it carries is dropped after the release.
-    pub(super) release: oneshot::Sender<oneshot::Sender<()>>,
+    pub(super) release: Release,
+}
+
+/// Releases a lease when it is dropped.
+#[derive(Debug)]
+pub(super) struct Release {
+    /// `None` once the release was requested.
+    task: Option<oneshot::Sender<Ticket>>,
+    /// A shutdown waits until this channel has no receiver.
+    releases: watch::Sender<()>,
+}
+
+/// The request for a release. The lease's task drops it once that is done.
+#[derive(Debug)]
+pub(super) struct Ticket {
+    _delays_shutdown: watch::Receiver<()>,
+    _wakes_holder: oneshot::Sender<()>,
+}
+
+impl Release {
+    pub fn new(releases: watch::Sender<()>) -> (Self, oneshot::Receiver<Ticket>) {
+        let (task, requested) = oneshot::channel();
+        (Release { task: Some(task), releases }, requested)
+    }
+
+    /// Returns a channel that is closed once the release is done.
+    fn request(&mut self) -> Option<oneshot::Receiver<()>> {
+        let task = self.task.take()?;
+        let (holder, done) = oneshot::channel();
+        // The task may have ended without a lease.
+        let _ = task.send(Ticket { _delays_shutdown: self.releases.subscribe(), _wakes_holder: holder });
+        Some(done)
+    }
+}
+
+impl Drop for Release {
+    fn drop(&mut self) {
+        self.request();
+    }
 }
 
 impl LeaseGuard {
@@ -48,10 +86,10 @@ impl LeaseGuard {
 
     /// Releases the lock, and waits until the cluster has done so. If no majority responds within the replica's
     /// [timeout](crate::runtime::Options::timeout), the lease expires instead.
-    pub async fn release(self) {
-        let (sender, released) = oneshot::channel();
-        drop(self.release.send(sender));
-        let _ = released.await;
+    pub async fn release(mut self) {
+        if let Some(done) = self.release.request() {
+            let _ = done.await;
+        }
     }
 }
 

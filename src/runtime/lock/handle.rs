@@ -1,6 +1,7 @@
 //! The application's handle to the locks.
 
-use super::claim::Task;
+use super::claim::{Grant, Task};
+use super::guard::Release;
 use super::{Holder, LeaseGuard, LeaseInfo};
 use crate::runtime::env;
 use crate::runtime::replica::locks::carrier::Carrier;
@@ -22,6 +23,7 @@ const MAX_CLAIM_BYTES: usize = 64 << 10;
 /// Clones share the replica. They and their guards keep it running, like any other handle. Locks are not reentrant.
 #[derive(Clone)]
 pub struct Locks {
+    replica: Replica<(), ()>,
     carrier: Carrier,
     ttl: Duration,
 }
@@ -34,11 +36,15 @@ impl<M: MemoryStateMachine> Replicated<M> {
     /// [applied](Replica::applied) commands. During an upgrade from a release of Synod without these locks, calls wait
     /// until all members are upgraded.
     ///
+    /// A replica applies an operation as soon as it is committed, so a renewal waits for no command, query or snapshot.
+    /// It does wait for flow control: if the machines of a majority are [8 MiB](Options::log_bytes) of commands behind
+    /// the log, or the operations that its own machine has not reached are half of that.
+    ///
     /// An application that takes no lock writes nothing for locks, to its log or to its snapshots. A restored or
     /// recovered cluster revokes the leases that it finds before it grants one, and otherwise about half a second after
     /// it has a leader.
     pub fn locks(&self) -> Locks {
-        Locks::on(Carrier::of(self))
+        Locks { replica: self.untyped(), carrier: Carrier::of(self), ttl: DEFAULT_LEASE }
     }
 }
 
@@ -51,10 +57,6 @@ impl Locks {
     /// See [`Replica::open`].
     pub async fn open(options: Options) -> Result<Self, Error> {
         Ok(Replicated::open(Queues::default(), options).await?.locks())
-    }
-
-    fn on(carrier: Carrier) -> Self {
-        Locks { carrier, ttl: DEFAULT_LEASE }
     }
 
     /// Sets the lease of this handle's later calls, which is how long a failed holder blocks the others. It must be
@@ -126,13 +128,11 @@ impl Locks {
     #[doc(alias = "observe")]
     pub async fn next_holder(&self, name: &str, known: Option<&Holder>) -> Result<Option<Holder>, Error> {
         self.carrier.read().await?;
-        let mut tables = self.carrier.view().subscribe();
+        let other_holder = |table: &_| Some(Holder::of(table, name)).filter(|holder| holder.as_ref() != known);
         tokio::select! {
             biased;
-            error = self.replica().stopped() => Err(error),
-            Ok(table) = tables.wait_for(|table| Holder::of(table, name).as_ref() != known) => {
-                Ok(Holder::of(&table, name))
-            }
+            error = self.replica.stopped() => Err(error),
+            holder = self.carrier.view().watch_holder(name, other_holder) => Ok(holder),
         }
     }
 
@@ -206,11 +206,11 @@ impl Locks {
     /// Returns the replica whose log has these locks, for its status, backups and changes of the members. For
     /// [`Replicated::locks`] that is the application's replica.
     pub fn replica(&self) -> &Replica<impl Send + use<>, impl Send + use<>> {
-        self.carrier.replica()
+        &self.replica
     }
 
-    /// Stops the [replica](Self::replica), including the application's machine if it has one. Its guards are lost, and
-    /// their leases expire, so [release](LeaseGuard::release) them first.
+    /// Stops the [replica](Self::replica), including the application's machine if it has one. It first releases the
+    /// locks whose guards were dropped. The other guards are lost, and their leases expire.
     ///
     /// # Errors
     ///
@@ -238,13 +238,14 @@ impl Locks {
             return Err(Error::Invalid(format!("a lock's name and value ({bytes} bytes) must not exceed 64 KiB")));
         }
         let claim = Claim { id: env::random(), name: name.into(), value: value.into() };
-        let task = Task { carrier: self.carrier.clone(), claim, ttl, waits };
-        let (caller, guard) = oneshot::channel();
-        self.carrier.view().spawner.spawn(task.run(caller));
-        match guard.await {
-            Ok(outcome) => outcome,
-            Err(_) => Err(self.replica().stopped().await),
-        }
+        let view = self.carrier.view();
+        let task = Task { replica: self.replica.clone(), carrier: self.carrier.clone(), claim, ttl, waits };
+        let (caller, granted) = oneshot::channel();
+        // It exists before the lease, so that a shutdown also waits for a call that was dropped in the queue.
+        let (release, released) = Release::new(view.releases.clone());
+        view.spawner.spawn(task.run(caller, released));
+        let Ok(grant) = granted.await else { return Err(self.replica.stopped().await) };
+        Ok(grant?.map(|Grant { token, deadline }| LeaseGuard { token, clock: view.clock, deadline, release }))
     }
 }
 

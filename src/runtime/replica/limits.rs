@@ -2,23 +2,29 @@
 
 use crate::consensus::replicated_log::WINDOW;
 use crate::runtime::env::Tunable;
+use crate::runtime::replica::shared::call::Lane;
 
 const MAX_IN_FLIGHT: Tunable<u64> = Tunable::new("most bytes of calls", 8 << 20, 2 << 10..=1 << 20);
 const MIN_SPOOL: Tunable<u64> = Tunable::new("smallest spool", 8 << 20, 16 << 10..=1 << 20);
 const MAX_GROWTH: Tunable<u64> = Tunable::new("largest journal growth", u64::MAX, 4 << 10..=256 << 10);
+const PACK_BYTES: Tunable<u64> = Tunable::new("bytes in a pack", 256 << 10, 256..=64 << 10);
+const PACK_CALLS: Tunable<usize> = Tunable::new("calls in a pack", WINDOW / 4, 1..=64);
 const MIN_TRANSFER_ITEM: u64 = 4 << 10;
 
 /// The bounds on memory, all of which follow from [`Options::log_bytes`](super::Options::log_bytes).
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Limits {
     pub log: u64,
-    /// Stored, because callers outside a simulated process must see the same value.
+    // These are stored, because callers outside a simulated process must see the same values.
     in_flight: u64,
+    pack_bytes: u64,
+    pack_calls: usize,
 }
 
 impl Limits {
     pub fn new(log: u64) -> Self {
-        Limits { log, in_flight: (log / 2).min(MAX_IN_FLIGHT.get()) }
+        let in_flight = (log / 2).min(MAX_IN_FLIGHT.get());
+        Limits { log, in_flight, pack_bytes: PACK_BYTES.get(), pack_calls: PACK_CALLS.get() }
     }
 
     /// Returns the bytes of commands that may be in flight, or wait for the machine.
@@ -26,9 +32,30 @@ impl Limits {
         self.in_flight
     }
 
-    /// Returns the share of [`in_flight`](Self::in_flight) that a call takes. No more calls fit than the engine admits.
-    pub fn share(self, weight: u64) -> u32 {
-        weight.clamp(self.in_flight().div_ceil(WINDOW as u64), self.in_flight()) as u32
+    /// Returns the bytes that the calls of a lane may have in flight.
+    pub fn room(self, lane: Lane) -> u64 {
+        match lane {
+            Lane::Application => self.in_flight(),
+            Lane::Locks => self.in_flight() / 2,
+        }
+    }
+
+    /// Returns the share of its lane's [`room`](Self::room) that a call takes.
+    pub fn share(self, lane: Lane, weight: u64) -> u64 {
+        match lane {
+            // The number of calls is limited too, because it decides how far a slow machine falls behind.
+            Lane::Application => weight.clamp(self.room(lane).div_ceil(WINDOW as u64), self.room(lane)),
+            Lane::Locks => weight.min(self.room(lane)),
+        }
+    }
+
+    /// Returns the bytes of a pack that has several calls.
+    pub fn pack_bytes(self) -> u64 {
+        self.pack_bytes.min(self.batch())
+    }
+
+    pub fn pack_calls(self) -> usize {
+        self.pack_calls
     }
 
     /// Returns the bytes of commands that may wait for a follower that receives a small state.

@@ -112,7 +112,7 @@
 //! snapshot transfer, is tested in `runtime::scenario` and on real nodes, and is not model-checked.
 
 // Each group depends only on `error`, `limits` and the groups before it in this order: values, storage, machine,
-// members, versions, log, shared, applier, driver, calls, locks, start, testing.
+// members, versions, log, shared with packs, applier, driver, calls, locks, start, testing.
 mod applier;
 mod calls;
 mod driver;
@@ -122,6 +122,7 @@ pub(super) mod locks;
 mod log;
 mod machine;
 mod members;
+mod packs;
 mod shared;
 mod start;
 mod storage;

@@ -2,9 +2,8 @@
 //! most commands do.
 
 use crate::runtime::env::{Spawner, Tunable};
-use crate::runtime::replica::shared::Shared;
-use crate::runtime::replica::shared::call::{Call, Reply};
-use std::sync::Arc;
+use crate::runtime::replica::packs::pack::{Call, Results};
+use crate::runtime::replica::shared::call::{AnyOutput, Reply};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -12,26 +11,27 @@ use tokio::time::Instant;
 const DELAY: Tunable<Duration> =
     Tunable::new("answer delay", Duration::from_millis(1), Duration::from_millis(0)..=Duration::from_millis(8));
 
-pub(super) struct Answers<O: Send + 'static> {
-    batch: Vec<(Call<O>, Reply<O>)>,
+pub(super) struct Answers {
+    batch: Results,
     /// The time of the first answer in the batch.
     since: Instant,
     runtime: Spawner,
-    shared: Arc<Shared>,
 }
 
-impl<O: Send + 'static> Answers<O> {
+impl Answers {
     /// Must be called on the replica's runtime.
-    pub fn new(shared: Arc<Shared>) -> Self {
-        Answers { batch: Vec::new(), since: Instant::now(), runtime: Spawner::current(), shared }
+    pub fn new() -> Self {
+        Answers { batch: Results::default(), since: Instant::now(), runtime: Spawner::current() }
     }
 
-    pub fn add(&mut self, call: Call<O>, reply: Reply<O>) {
-        if self.batch.is_empty() {
+    pub fn add<O: Send + 'static>(&mut self, call: Call, reply: Reply<O>) {
+        let is_first = self.batch.is_empty();
+        self.batch.add(call, reply.map(|(index, output)| (index, output.map(|output| Box::new(output) as AnyOutput))));
+        if is_first {
             self.since = Instant::now();
+        } else {
+            self.send_if_due();
         }
-        self.batch.push((call, reply));
-        self.send_if_due();
     }
 
     pub fn send_if_due(&mut self) {
@@ -40,17 +40,16 @@ impl<O: Send + 'static> Answers<O> {
         }
     }
 
-    /// All answers take this way, so that the calls that wait for their room are woken in order.
     pub fn send(&mut self) {
         if !self.batch.is_empty() {
-            let (batch, shared) = (std::mem::take(&mut self.batch), self.shared.clone());
-            self.runtime.spawn(async move { batch.into_iter().for_each(|(call, reply)| shared.answer(call, reply)) });
+            let batch = std::mem::take(&mut self.batch);
+            self.runtime.spawn(async move { batch.deliver() });
         }
     }
 }
 
 /// Commands before a failure of the machine still get their outputs.
-impl<O: Send + 'static> Drop for Answers<O> {
+impl Drop for Answers {
     fn drop(&mut self) {
         self.send();
     }

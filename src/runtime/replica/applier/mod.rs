@@ -22,7 +22,8 @@ use crate::runtime::env::{self, Tunable, invariant};
 use crate::runtime::replica::error::{Error, catch_panic};
 use crate::runtime::replica::log::transfer::Transfer;
 use crate::runtime::replica::machine::application::Application;
-use crate::runtime::replica::shared::call::{Call, Committed, Input};
+use crate::runtime::replica::packs::pack::Pack;
+use crate::runtime::replica::shared::call::{Committed, Input};
 use crate::runtime::replica::shared::{HUNG_IN_SNAPSHOT, Shared};
 use answers::Answers;
 use mailbox::{Mailbox, Work};
@@ -38,12 +39,12 @@ const HUNG: Tunable<Duration> =
     Tunable::new("hung machine", Duration::from_secs(3), Duration::from_millis(750)..=Duration::from_secs(6));
 
 /// The driver's end of the thread.
-pub(crate) struct Applier<O> {
-    work: env::thread::Sender<Work<O>>,
+pub(crate) struct Applier {
+    work: env::thread::Sender<Work>,
     ended: oneshot::Receiver<Result<(), Error>>,
     shared: Arc<Shared>,
     /// Commands that are not handed over yet, with their weight.
-    held: Option<(Committed<O>, u64)>,
+    held: Option<(Committed, u64)>,
     /// The index of the last committed command.
     committed: u64,
     /// The applied index when it was last seen to change or to be up to date, and that time.
@@ -51,17 +52,13 @@ pub(crate) struct Applier<O> {
     is_saving: bool,
 }
 
-impl<O: Send + 'static> Applier<O> {
-    pub fn start<A: Application<Output = O>>(
-        machine: A,
-        shared: Arc<Shared>,
-        driver: UnboundedSender<Input<O>>,
-    ) -> Self {
+impl Applier {
+    pub fn start<A: Application>(machine: A, shared: Arc<Shared>, driver: UnboundedSender<Input>) -> Self {
         let ((work, inbox), (end, ended)) = (env::thread::channel(), oneshot::channel());
         let (applied, report) = (shared.applied.load(Relaxed), driver.clone());
         shared.subscribers.skip_to(applied);
         let mailbox = Mailbox::new(inbox, driver.clone(), shared.clone());
-        let answers = Answers::new(shared.clone());
+        let answers = Answers::new();
         let spawn = if A::has_deep_stack() { env::thread::spawn_deep } else { env::thread::spawn };
         let spawned = spawn(format!("synod-machine-{}", shared.id), move || {
             let run = || thread::Thread::new(machine, mailbox, answers).run();
@@ -78,12 +75,10 @@ impl<O: Send + 'static> Applier<O> {
     }
 
     /// Commands without a pending call are buffered, which saves a follower most wakeups of the thread.
-    pub fn committed(&mut self, mut committed: Committed<O>) {
+    pub fn committed(&mut self, mut committed: Committed) {
         invariant!(committed.first > self.committed, "command {} must be indicated once", committed.first);
         invariant!(
-            self.held.as_ref().is_none_or(|(held, _)| {
-                held.proposals.is_empty() && held.reads.is_empty() && held.updates.is_empty()
-            }),
+            self.held.as_ref().is_none_or(|(held, _)| !held.is_awaited()),
             "only commands may be held back, because a merge keeps nothing else"
         );
         let is_contiguous = committed.first == self.committed + 1 && committed.image.is_none();
@@ -95,7 +90,7 @@ impl<O: Send + 'static> Applier<O> {
             bytes += weight;
         }
         self.release();
-        let is_urgent = !(committed.proposals.is_empty() && committed.reads.is_empty() && committed.updates.is_empty());
+        let is_urgent = committed.is_awaited();
         self.held = Some((committed, bytes));
         if is_urgent || bytes > self.shared.limits.batch() / 8 || self.shared.subscribers.any() {
             self.release();
@@ -109,9 +104,16 @@ impl<O: Send + 'static> Applier<O> {
         }
     }
 
-    pub fn local(&mut self, call: Call<O>) {
+    pub fn local(&mut self, mut pack: Pack) {
         self.release();
-        self.send(Work::Local(call));
+        pack.submit(|_| ());
+        self.send(Work::Local(pack));
+    }
+
+    /// Asks for the table of locks after the commands so far.
+    pub fn request_locks(&mut self) {
+        self.release();
+        self.send(Work::ReportLocks);
     }
 
     /// The machine must reach this index, which that of the peer has.
@@ -145,7 +147,7 @@ impl<O: Send + 'static> Applier<O> {
     }
 
     /// A send fails only after the thread has reported why it ended.
-    fn send(&self, work: Work<O>) {
+    fn send(&self, work: Work) {
         let _ = self.work.send(work);
     }
 }

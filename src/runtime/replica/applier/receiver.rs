@@ -45,7 +45,7 @@ impl Receiver {
     ///
     /// A peer may take up to the limit for an item, as long as it is connected and no other peer offers its state. A
     /// leader has no limit, as long as no other leader is known.
-    pub fn next<O>(&mut self, mailbox: &mut Mailbox<O>) -> Option<Item> {
+    pub fn next(&mut self, mailbox: &mut Mailbox) -> Option<Item> {
         if let Some(item) = self.peeked.take() {
             return Some(item);
         }
@@ -98,26 +98,26 @@ impl Receiver {
     }
 
     /// Like [`next`](Self::next), which then returns the same item.
-    pub fn peek<O>(&mut self, mailbox: &mut Mailbox<O>) -> Option<&Item> {
+    pub fn peek(&mut self, mailbox: &mut Mailbox) -> Option<&Item> {
         self.peeked = self.next(mailbox);
         self.peeked.as_ref()
     }
 
     /// Lets the sender release its snapshot and its spool.
-    pub fn cancel<O>(mut self, mailbox: &Mailbox<O>) {
+    pub fn cancel(mut self, mailbox: &Mailbox) {
         self.cursor.item = Cursor::CANCEL;
         self.request(mailbox);
     }
 
-    fn is_deposed<O>(&self, mailbox: &Mailbox<O>) -> bool {
+    fn is_deposed(&self, mailbox: &Mailbox) -> bool {
         self.limit.is_none() && mailbox.shared.view.borrow().leader.is_some_and(|leader| leader != self.peer)
     }
 
-    fn current_incarnation<O>(&self, mailbox: &Mailbox<O>) -> Option<u64> {
+    fn current_incarnation(&self, mailbox: &Mailbox) -> Option<u64> {
         mailbox.shared.members.last_seen(self.peer).map(|moment| moment.incarnation)
     }
 
-    fn request<O>(&self, mailbox: &Mailbox<O>) {
+    fn request(&self, mailbox: &Mailbox) {
         mailbox.send(Input::Send(self.peer, Transfer::Fetch(self.cursor)));
     }
 }

@@ -20,8 +20,9 @@ use crate::runtime::replica::error::{Error, MachineError, catch_panic};
 use crate::runtime::replica::log::command::Logged;
 use crate::runtime::replica::log::transfer::Transfer;
 use crate::runtime::replica::machine::application::Application;
+use crate::runtime::replica::packs::pack::{Call, Pack};
 use crate::runtime::replica::shared::Shared;
-use crate::runtime::replica::shared::call::{Action, Call, Committed, Export, Input, Task};
+use crate::runtime::replica::shared::call::{Committed, Export, Input, Task};
 use crate::runtime::replica::storage::NoSpace;
 use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::values::encoding::{Chunks, Unencodable};
@@ -68,13 +69,13 @@ pub(super) struct Thread<A: Application> {
     recorder: digests::Recorder,
     next_poll: Instant,
     outputs: Outputs<A>,
-    answers: Answers<A::Output>,
+    answers: Answers,
     shared: Arc<Shared>,
-    mailbox: Mailbox<A::Output>,
+    mailbox: Mailbox,
 }
 
 impl<A: Application> Thread<A> {
-    pub fn new(mut machine: A, mailbox: Mailbox<A::Output>, answers: Answers<A::Output>) -> Self {
+    pub fn new(mut machine: A, mailbox: Mailbox, answers: Answers) -> Self {
         let shared = mailbox.shared.clone();
         let applied = shared.applied.load(Relaxed);
         if let Some(journal) = machine.journal_mut() {
@@ -106,7 +107,6 @@ impl<A: Application> Thread<A> {
     pub fn run(mut self) -> Result<(), Error> {
         spool::remove_leftovers(&self.shared.directory);
         self.follow_runtime();
-        self.publish_locks();
         self.repair()?;
         self.recall_unsavable();
         loop {
@@ -117,7 +117,8 @@ impl<A: Application> Thread<A> {
                 if self.is_upgrading() || self.is_rewriting() || self.awaits_state() { POLL.get() } else { IDLE.get() };
             match self.mailbox.deferred.pop_front().map_or_else(|| self.mailbox.receive(timeout), Ok) {
                 Ok(Work::Committed(committed)) => self.on_committed(committed)?,
-                Ok(Work::Local(call)) => self.perform(call).map_err(Error::machine)?,
+                Ok(Work::Local(pack)) => self.perform_all(pack).map_err(Error::machine)?,
+                Ok(Work::ReportLocks) => self.report_locks(),
                 Ok(Work::Behind(peer, index)) => self.on_behind(peer, index).map_err(Error::machine)?,
                 Ok(Work::Received(peer, Transfer::Fetch(at))) => self.on_fetch(peer, at).map_err(Error::machine)?,
                 Ok(Work::Received(_, Transfer::Item(..))) | Err(RecvTimeoutError::Timeout) => {}
@@ -171,8 +172,8 @@ impl<A: Application> Thread<A> {
         Ok(())
     }
 
-    fn on_committed(&mut self, committed: Committed<A::Output>) -> Result<(), Error> {
-        let Committed { first, image, commands, mut updates, mut proposals, reads } = committed;
+    fn on_committed(&mut self, committed: Committed) -> Result<(), Error> {
+        let Committed { first, image, commands, mut updates, mut proposals, reads, rooms, locks } = committed;
         self.follow_encoding();
         if let Some(numbering) = updates.numbering {
             self.renumber(numbering)?;
@@ -194,7 +195,7 @@ impl<A: Application> Thread<A> {
         let last = first + commands.len() as u64 - 1;
         // A retry in a session has the index of its first attempt.
         proposals.sort_by_key(|(index, _)| *index);
-        let mut proposals = proposals.into_iter().peekable();
+        let mut proposals = proposals.into_iter().flat_map(|(first, pack)| (first..).zip(pack.into_calls())).peekable();
         for (index, Logged { envelope, command }) in (first..).zip(commands) {
             while let Some((earlier, call)) = proposals.next_if(|(proposed, _)| *proposed < index) {
                 self.answer_retry(earlier, call);
@@ -205,7 +206,7 @@ impl<A: Application> Thread<A> {
             }
             let effect = self.apply(command.tag, envelope.as_ref(), &command.bytes).map_err(Error::machine)?;
             invariant!(self.applied == index, "command {index} must not be applied as {}", self.applied);
-            let is_awaited = |call: &Call<_>| command.session == 0 || !call.reply.is_closed();
+            let is_awaited = |call: &Call| command.session == 0 || call.session().is_some();
             let call = proposals.next_if(|(proposed, call)| *proposed == index && is_awaited(call));
             self.answer(effect, command.session, call.map(|(_, call)| call));
             if self.is_flush_due() {
@@ -216,14 +217,20 @@ impl<A: Application> Thread<A> {
         self.answers.send();
         self.between_commands(&mut updates.marker)?;
         invariant!(self.applied >= last, "reads must wait for command {last}, but the machine is at {}", self.applied);
+        self.check_locks(last, locks.as_deref());
+        drop(rooms);
         if !reads.is_empty() {
             self.shared.has_been_current.store(true, Relaxed);
         }
-        reads.into_iter().try_for_each(|call| self.perform(call)).map_err(Error::machine)
+        reads.into_iter().try_for_each(|pack| self.perform_all(pack)).map_err(Error::machine)
     }
 
-    fn perform(&mut self, mut call: Call<A::Output>) -> Result<(), MachineError> {
-        let (Action::Read(task) | Action::Local(task)) = &mut call.action else { return Ok(()) };
+    fn perform_all(&mut self, pack: Pack) -> Result<(), MachineError> {
+        pack.into_calls().try_for_each(|call| self.perform(call))
+    }
+
+    fn perform(&mut self, call: Call) -> Result<(), MachineError> {
+        let Some(task) = call.take_task() else { return Ok(()) };
         let output = match task {
             Task::Read(query) => match catch_panic(|| self.machine.read(query.bytes())) {
                 Ok(output) => Ok(output?),
@@ -236,7 +243,7 @@ impl<A: Application> Thread<A> {
                 Err(error) if is_harmless(&error) => Err(Error::store(error)),
                 done => done.and_then(|()| self.flush()).map(|()| Ok(None))?,
             },
-            Task::Export(export) => self.export(export).map(|()| Ok(None))?,
+            Task::Export(export) => self.export(&export).map(|()| Ok(None))?,
         };
         self.answers.add(call, output.map(|output| (self.applied_index(), output)));
         Ok(())

@@ -31,7 +31,7 @@ impl<C, O> Replica<C, O> {
     pub async fn ready(&self) -> Result<(), Error> {
         let shared = &self.shared;
         self.barrier().await?;
-        self.check_files()?;
+        shared.check_files()?;
         if shared.is_out_of_space.load(Relaxed) {
             return Err(Error::Unavailable("the state machine has no room on the disk".into()));
         }
@@ -77,7 +77,7 @@ impl<C, O> Replica<C, O> {
         if let Some(reason) = self.objection_to_version(version) {
             return Err(Error::Invalid(format!("cannot confirm version {version}: {reason}")));
         }
-        match self.call(Action::Propose(Command::Confirm(version))).await {
+        match self.call(Action::Change(Command::Confirm(version))).await {
             Ok(_) | Err(Error::OutputLost) => {}
             Err(error) => return Err(error),
         }

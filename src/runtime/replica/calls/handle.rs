@@ -6,12 +6,12 @@ use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::engine::Engine;
 use crate::runtime::replica::shared::Shared;
 use crate::runtime::replica::shared::applied::Applied;
-use crate::runtime::replica::shared::call::{Action, Call, Claim, Input, Reply, Task};
+use crate::runtime::replica::shared::call::{Action, AnyOutput, Input, Reply, Task};
 use crate::runtime::replica::shared::status::Status;
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt;
 use std::marker::PhantomData;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::sleep;
 
@@ -21,23 +21,32 @@ use tokio::time::sleep;
 /// Clones are cheap, and share the replica. When the last is dropped, the replica shuts down in the background; use
 /// [`shutdown`](Self::shutdown) to wait for that.
 pub struct Replica<C, O> {
-    pub(crate) inputs: Arc<Inputs<O>>,
+    inputs: Arc<Inputs>,
     pub(crate) shared: Arc<Shared>,
-    pub(crate) command: PhantomData<fn(C) -> C>,
+    /// Recovers the type of an output. Unlike `open`, other methods cannot require it to be `'static`.
+    output: fn(AnyOutput) -> Option<O>,
+    command: PhantomData<fn(C) -> C>,
 }
 
 /// The channel to the driver, which stops when this is dropped.
-pub(crate) struct Inputs<O>(pub mpsc::UnboundedSender<Input<O>>);
+pub(crate) struct Inputs(pub mpsc::UnboundedSender<Input>);
 
-impl<O> Inputs<O> {
+impl Inputs {
     fn stop(&self) {
         let _ = self.0.send(Input::Stop(node::Error::ShutDown.into()));
     }
 }
 
-impl<O> Drop for Inputs<O> {
+impl Drop for Inputs {
     fn drop(&mut self) {
         self.stop();
+    }
+}
+
+impl<C, O: 'static> Replica<C, O> {
+    pub(crate) fn new(inputs: Arc<Inputs>, shared: Arc<Shared>) -> Self {
+        let output = |output: AnyOutput| output.downcast().ok().map(|output| *output);
+        Replica { inputs, shared, output, command: PhantomData }
     }
 }
 
@@ -159,7 +168,7 @@ impl<C, O> Replica<C, O> {
 
     /// Returns the leader's ID as known to this replica, which may be out of date.
     pub fn leader(&self) -> Option<usize> {
-        self.shared.end.borrow().is_none().then(|| self.shared.view.borrow().leader.map(usize::from))?
+        self.shared.leader()
     }
 
     /// Returns a channel with the replica's status. It is updated when the leader or the members change, and otherwise
@@ -212,7 +221,8 @@ impl<C, O> Replica<C, O> {
 
     /// Stops the replica, and returns once its directory and port are released. Pending calls fail.
     ///
-    /// A Raft leader first transfers leadership, for at most a second, so that the others need no election timeout.
+    /// It first completes the release of each [lock](crate::runtime::lock) whose guard was dropped, for at most 3 s. A
+    /// Raft leader then transfers leadership, for at most a second, so that the others need no election timeout.
     /// A machine in memory writes a snapshot.
     ///
     /// # Errors
@@ -231,11 +241,9 @@ impl<C, O> Replica<C, O> {
         self.shared.stopped().await
     }
 
-    /// Fails if the replica can no longer store anything.
-    pub(super) fn check_files(&self) -> Result<(), Error> {
-        let Some(file) = self.shared.members.deleted() else { return Ok(()) };
-        let advice = "reads and Replica::backup work until it stops";
-        Err(Error::LostState(format!("{} was deleted while in use ({advice})", file.display())))
+    /// Returns a handle without the types of the machine.
+    pub(crate) fn untyped(&self) -> Replica<(), ()> {
+        Replica::new(self.inputs.clone(), self.shared.clone())
     }
 
     /// Waits until the machine has applied every command that was acknowledged before.
@@ -244,41 +252,14 @@ impl<C, O> Replica<C, O> {
     }
 
     pub(crate) async fn call(&self, action: Action) -> Reply<O> {
-        let is_read = action.is_read();
-        if !is_read {
-            self.check_files()?;
-        }
-        let (shared, claim, admitted) = (&self.shared, Claim::default(), OnceLock::new());
-        let answer = async {
-            let share = shared.limits.share(action.weight());
-            let _room = shared.room.clone().acquire_many_owned(share).await.ok()?;
-            admitted.get_or_init(|| shared.progress.last());
-            let (reply, answer) = oneshot::channel();
-            self.inputs.0.send(Input::Call(Call { action, claim: claim.clone(), reply, _room })).ok()?;
-            answer.await.ok()
-        };
-        // A replica that stops drops its calls, so only those calls need to wait for the reason.
-        let answer = async {
-            match answer.await {
-                Some(answer) => Ok(answer),
-                None => Err(Box::pin(shared.stopped()).await),
-            }
-        };
-        let cause = tokio::select! {
-            biased;
-            answer = answer => match answer {
-                Ok(answer) => return answer,
-                Err(reason) => reason,
-            },
-            () = shared.stalled(is_read, &admitted) => shared.unavailable(),
-        };
-        Err(if claim.take() || is_read { cause } else { Error::Unknown(cause.into()) })
+        let (index, output) = self.shared.call(action).await?;
+        Ok((index, output.and_then(self.output)))
     }
 }
 
 impl<C, O> Clone for Replica<C, O> {
     fn clone(&self) -> Self {
-        Replica { inputs: self.inputs.clone(), shared: self.shared.clone(), command: PhantomData }
+        Replica { inputs: self.inputs.clone(), shared: self.shared.clone(), output: self.output, command: PhantomData }
     }
 }
 

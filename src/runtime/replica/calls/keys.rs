@@ -2,7 +2,7 @@
 
 use super::handle::Replica;
 use crate::runtime::replica::error::{Error, Outcome};
-use crate::runtime::replica::log::command::Command;
+use crate::runtime::replica::log::command::Logged;
 use crate::runtime::replica::machine::application::Retries;
 use crate::runtime::replica::shared::call::Action;
 use crate::runtime::replica::values::encoding::Blob;
@@ -51,7 +51,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
             // Even without room the request goes through the log: the key may be known, and it frees expired ones.
             let has_room = self.shared.has_room_for_keys();
             let request = Request::Keyed(Keyed { key: key.clone(), retention_millis, has_room });
-            match self.call(Action::Propose(Command::enveloped(request, command.clone()))).await {
+            match self.call(Action::Propose(Logged::enveloped(request, command.clone()))).await {
                 Ok((_, Some(output))) => return Ok(output),
                 // A snapshot has covered the entry. It has the output, which the next attempt returns.
                 Ok((_, None)) => is_submitted = true,

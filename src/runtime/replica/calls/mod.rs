@@ -1,9 +1,6 @@
-//! The application's handles, which turn its calls into inputs of the driver.
+//! The application's handles, which encode its calls and add them to [packs](super::packs).
 //!
 //! - **Thread:** the caller's task.
-//! - **Invariant:** a call reports that its command was not applied only if it has taken the
-//!   [claim](super::shared::call::Claim), so that the driver can no longer submit it.
-//! - **Invariant:** a call holds its share of the memory limit until the replica has answered it.
 
 pub mod backup;
 mod deployment;

@@ -104,7 +104,7 @@ impl<C, O> Replica<C, O> {
             0 => Command::Member(id, role.clone()),
             _ => Command::Reuse(Box::new(Reuse::Change { id, generation, role: role.clone() })),
         };
-        match self.call(Action::Propose(command)).await {
+        match self.call(Action::Change(command)).await {
             Ok(_) | Err(Error::OutputLost) => {}
             Err(error) => return Err(error),
         }

@@ -45,9 +45,8 @@ impl<M: MemoryStateMachine> Replicated<M> {
 
     async fn query(&self, query: M::Query, action: impl FnOnce(Task) -> Action) -> Result<(u64, M::Answer), Error> {
         let (reply, mut answer) = oneshot::channel();
-        let mut pending = Some((query, reply));
         let task = move |machine: &dyn Any| {
-            if let (Some((query, reply)), Some(machine)) = (pending.take(), machine.downcast_ref::<M>()) {
+            if let Some(machine) = machine.downcast_ref::<M>() {
                 let _ = reply.send(machine.query(query));
             }
         };

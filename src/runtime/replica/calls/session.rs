@@ -3,7 +3,7 @@
 use super::handle::Replica;
 use crate::runtime::codec::Encoding;
 use crate::runtime::replica::error::{Error, Outcome};
-use crate::runtime::replica::log::command::Command;
+use crate::runtime::replica::log::command::Logged;
 use crate::runtime::replica::machine::application::Retries;
 use crate::runtime::replica::shared::call::Action;
 use crate::runtime::replica::values::encoding::Blob;
@@ -77,7 +77,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
         let id = self.log_index_of(session).await?;
         let serial = session.serial;
         let bytes = self.encode(command)?;
-        let command = Command::from(self.tag(bytes.clone(), id).await?);
+        let command = Logged::from(self.tag(bytes.clone(), id).await?);
         let mut is_unordered = false;
         let mut is_submitted = false;
         let result = loop {

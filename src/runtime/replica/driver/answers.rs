@@ -7,14 +7,15 @@ use crate::runtime::env::Milestone;
 use crate::runtime::node;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::actor::{Indication, Note};
-use crate::runtime::replica::log::command::{Command, Output};
+use crate::runtime::replica::log::command::Output;
 use crate::runtime::replica::log::retries::LastCommands;
-use crate::runtime::replica::shared::call::{Action, Call, Committed};
+use crate::runtime::replica::packs::pack::Pack;
+use crate::runtime::replica::shared::call::{Action, Committed, Kind};
 use std::sync::atomic::Ordering::Relaxed;
 
 type Answer = raft::Indication<Output>;
 
-impl<O: Send + 'static> Driver<O> {
+impl Driver {
     /// Takes back the requests from this number on, which the node has refused.
     pub(super) fn take_back(&mut self, first: u64, error: &node::Error) {
         self.shared.note(error.to_string());
@@ -24,16 +25,15 @@ impl<O: Send + 'static> Driver<O> {
         // Their senders repeat notes, and the driver repeats its own requests once they are no longer pending.
         self.notes.clear();
         for pending in self.requests.remove_from(first) {
-            if let Pending::Call { place, call } = pending {
-                self.requeue(place, call);
+            if let Pending::Pack { place, pack } = pending {
+                self.requeue(place, pack);
             }
         }
     }
 
-    fn requeue(&mut self, place: u64, call: Call<O>) {
-        call.claim.release();
-        self.queue.insert(place, call);
-        self.first_read = self.first_read.min(place);
+    fn requeue(&mut self, place: u64, pack: Pack) {
+        pack.withdraw();
+        self.enqueue(place, pack);
         self.is_paused = true;
     }
 
@@ -54,7 +54,16 @@ impl<O: Send + 'static> Driver<O> {
                     self.deployment.confirmed = confirmed;
                     self.compare_programs(seen);
                 }
-                let committed = Committed { first, image, commands, updates, proposals: Vec::new(), reads: Vec::new() };
+                let committed = Committed {
+                    first,
+                    image,
+                    commands,
+                    updates,
+                    proposals: Vec::new(),
+                    reads: Vec::new(),
+                    rooms: Vec::new(),
+                    locks: None,
+                };
                 self.on_step(committed, answers, &last_commands);
             }
             Indication::Behind(peer, index) => {
@@ -74,48 +83,59 @@ impl<O: Send + 'static> Driver<O> {
         }
     }
 
-    fn on_step(&mut self, mut committed: Committed<O>, answers: Vec<Answer>, last: &LastCommands) {
+    fn on_step(&mut self, mut committed: Committed, answers: Vec<Answer>, last: &LastCommands) {
         for answer in answers {
             self.check_answer(&answer, &committed);
             match self.requests.remove(answer.number()) {
-                Some(Pending::Call { place, call }) => self.answer_call(place, call, answer, &mut committed, last),
+                Some(Pending::Pack { place, pack }) => self.answer_pack(place, pack, answer, &mut committed, last),
                 Some(Pending::Own(Purpose::Reconfigure)) => self.on_reconfigured(&answer),
                 Some(Pending::Own(Purpose::Verify)) => self.verify(&answer),
                 Some(Pending::Own(Purpose::Transfer)) => self.transfers.on_answer(&answer),
                 Some(Pending::Own(Purpose::OwnCommand)) | None => {}
             }
         }
+        let needs_locks = self.locks.follow(&mut committed, &self.shared);
         self.applier.committed(committed);
+        if needs_locks {
+            self.applier.request_locks();
+        }
     }
 
-    /// A call that needs the machine joins the step, so that it is answered after the step's commands are applied.
-    fn answer_call(&mut self, place: u64, call: Call<O>, answer: Answer, step: &mut Committed<O>, last: &LastCommands) {
+    /// A pack that needs the machine joins the step, so that it is answered after the step's commands are applied.
+    fn answer_pack(&mut self, place: u64, mut pack: Pack, answer: Answer, step: &mut Committed, last: &LastCommands) {
         match answer {
-            Answer::Applied { output: Output::Index(index), .. } => match &call.action {
-                Action::ProposeOnce {
-                    command: Command::Tagged(command) | Command::Enveloped(_, command),
-                    is_unordered,
-                    ..
-                } if last.differs(index, command, *is_unordered, &self.shared.upgrades) => {
-                    call.answer(Err(Error::NotARetry))
+            Answer::Applied { .. } if pack.kind() == Kind::Lock => {
+                step.rooms.extend(pack.take_room());
+                self.locks.answer_when_current(pack);
+            }
+            Answer::Answered { .. } if pack.kind() == Kind::LockRead => self.locks.answer_when_current(pack),
+            Answer::Applied { output: Output::Index(index), .. } => {
+                let is_own_command = |_, action: &mut Action| match action {
+                    Action::ProposeOnce { command, is_unordered, .. } => {
+                        !last.differs(index, &command.command, *is_unordered, &self.shared.upgrades)
+                    }
+                    _ => true,
+                };
+                if pack.all(is_own_command) {
+                    step.proposals.push((index, pack));
+                } else {
+                    pack.answer_all(|_| Err(Error::NotARetry));
                 }
-                _ => step.proposals.push((index, call)),
-            },
-            Answer::Answered { .. } => step.reads.push(call),
-            Answer::Opened { session, .. } => self.shared.answer(call, Ok((session, None))),
+            }
+            Answer::Answered { .. } => step.reads.push(pack),
+            Answer::Opened { session, .. } => pack.complete(session),
             Answer::Applied { output: Output::Member(result), .. } => {
-                call.answer(result.map(|()| (0, None)).map_err(Error::Invalid));
+                pack.answer_all(|_| result.clone().map(|()| (0, None)).map_err(Error::Invalid));
             }
             Answer::Refused { reason: Refusal::NoSession | Refusal::Superseded, .. } => {
-                call.answer(Err(Error::SessionExpired));
+                pack.answer_all(|_| Err(Error::SessionExpired));
             }
-            Answer::Refused { .. } if answer.is_too_early() => self.requeue(place, call),
+            Answer::Refused { .. } if answer.is_too_early() => self.requeue(place, pack),
             Answer::Refused { reason, .. } => {
-                call.answer(Err(Error::Invalid(format!("the request was refused: {reason:?}"))));
+                pack.answer_all(|_| Err(Error::Invalid(format!("the request was refused: {reason:?}"))));
             }
-            // A snapshot has covered the entry. Only another attempt shows whether it had this command.
-            _ if call.action.is_repeatable() => call.answer(Ok((0, None))),
-            _ => call.answer(Err(Error::OutputLost)),
+            // A snapshot has covered the entry. Only another attempt shows whether it had a repeatable command.
+            _ => pack.answer_all(|action| if action.is_repeatable() { Ok((0, None)) } else { Err(Error::OutputLost) }),
         }
     }
 

@@ -1,4 +1,4 @@
-//! What must hold for the driver's calls and requests.
+//! What must hold for the driver's packs and requests.
 
 use super::Driver;
 use super::pending::Pending;
@@ -9,7 +9,7 @@ use crate::runtime::replica::log::engine::WINDOW;
 use crate::runtime::replica::shared::call::{Action, Committed};
 use std::collections::BTreeSet;
 
-impl<O> Driver<O> {
+impl Driver {
     /// Holds after each step.
     pub(super) fn check_invariants(&self) {
         let pending = self.requests.in_window();
@@ -18,33 +18,32 @@ impl<O> Driver<O> {
             self.unverified.is_none() || pending == 0,
             "nothing may be submitted while the machine may be ahead of the cluster"
         );
-        invariant!(self.prober.passed <= self.arrivals, "a call must not pass its probe before it arrives");
+        invariant!(self.prober.passed <= self.arrivals, "a pack must not pass its probe before it arrives");
     }
 
-    /// Also holds after each step, but visits all calls.
-    pub(super) fn check_calls(&self) {
+    /// Also holds after each step, but visits all packs.
+    pub(super) fn check_packs(&self) {
         if !invariant::is_checked() {
             return;
         }
         let mut places = BTreeSet::new();
-        for (place, call) in self.requests.calls() {
-            invariant!(places.insert(place) && !self.queue.contains_key(&place), "call {place} must be in one queue");
-            invariant!(call.claim.is_taken(), "the caller of submitted call {place} must not report it as not applied");
+        for (place, pack) in self.queues.iter().flatten() {
+            invariant!(places.insert(*place), "pack {place} must be in one queue");
+            invariant!(!pack.is_submitted(), "the callers of queued pack {place} must know that it has had no effect");
         }
-        let calls = self.queue.values().chain(self.requests.calls().map(|(_, call)| call));
-        let limits = self.shared.limits;
-        let bytes: u64 = calls.map(|call| u64::from(limits.share(call.action.weight()))).sum();
-        let taken = limits.in_flight() - self.shared.room.available_permits() as u64;
-        invariant!(bytes <= taken, "calls of {bytes} bytes must hold their room, of which {taken} bytes are taken");
+        for (place, pack) in self.requests.packs() {
+            invariant!(places.insert(place), "pack {place} must be in one queue");
+            invariant!(pack.is_submitted(), "the callers of submitted pack {place} must not report it as not applied");
+        }
     }
 
     /// Checks an answer of the engine before it is handled.
-    pub(super) fn check_answer(&self, answer: &Indication<Output>, step: &Committed<O>) {
+    pub(super) fn check_answer(&self, answer: &Indication<Output>, step: &Committed) {
         if !invariant::is_checked() {
             return;
         }
         let pending = self.requests.get(answer.number());
-        let Some(Pending::Call { call, .. }) = pending else {
+        let Some(Pending::Pack { pack, .. }) = pending else {
             let has_result =
                 matches!(answer, Indication::Applied { .. } | Indication::Answered { .. } | Indication::Opened { .. });
             invariant!(
@@ -55,22 +54,23 @@ impl<O> Driver<O> {
         };
         let end = step.first + step.commands.len() as u64;
         let command_at = |index: u64| step.commands.get(index.checked_sub(step.first)? as usize);
-        let fits = match (answer, &call.action) {
-            (Indication::Applied { output: Output::Index(index), .. }, Action::Propose(command)) => {
-                command_at(*index).zip(command.logged()).is_some_and(|(found, own)| found.command == own.command)
+        let fits = |slot, action: &mut Action| match (answer, &*action) {
+            (Indication::Applied { output: Output::Index(first), .. }, Action::Propose(own) | Action::Lock(own)) => {
+                let found = pack.submitted().binary_search(&slot).ok().and_then(|it| command_at(first + it as u64));
+                found.is_some_and(|found| found.command == own.command)
             }
             (Indication::Applied { output: Output::Index(index), .. }, Action::ProposeOnce { session, .. }) => {
                 *index < end && command_at(*index).is_none_or(|found| found.command.session == *session)
             }
-            (Indication::Applied { output: Output::Member(_), .. }, Action::Propose(command)) => {
-                command.logged().is_none()
+            (Indication::Applied { output: Output::Member(_), .. }, Action::Change(_)) => true,
+            (Indication::Answered { output: Output::Index(index), .. }, Action::Read(_) | Action::ReadLocks) => {
+                *index < end
             }
-            (Indication::Answered { output: Output::Index(index), .. }, Action::Read(_)) => *index < end,
             (Indication::Opened { .. }, Action::OpenSession) => true,
-            (Indication::Covered { .. }, action) => !action.is_read(),
+            (Indication::Covered { .. }, action) => !action.kind().is_read(),
             (Indication::Refused { .. }, _) => true,
             _ => false,
         };
-        invariant!(fits, "{answer:?} must fit its call, and the commands {:?} of its step", step.first..end);
+        invariant!(pack.all(fits), "{answer:?} must fit its calls, and the commands {:?} of its step", step.first..end);
     }
 }

@@ -1,9 +1,9 @@
-//! The task between the handles and the node. It submits calls in batches, reads all indications, and tracks the
-//! membership.
+//! The task between the handles and the node. It submits [packs](super::packs) of calls, reads all indications,
+//! applies the operations on [locks], and tracks the membership.
 //!
 //! - **Thread:** a task of its own on the application's runtime. It never calls the machine.
-//! - **Invariant:** a call is either in the queue or [pending](pending), and is answered once.
-//! - **Invariant:** a call is submitted again only after a refusal, which means that it had no effect. Once the engine
+//! - **Invariant:** a pack is either in a queue or [pending](pending), and is answered once.
+//! - **Invariant:** a pack is submitted again only after a refusal, which means that it had no effect. Once the engine
 //!   has accepted a proposal, the engine itself carries it across leader changes and applies it once.
 
 mod answers;
@@ -11,6 +11,7 @@ mod clocks;
 mod deployment;
 mod invariants;
 mod leadership;
+mod locks;
 mod pending;
 mod probing;
 mod promotion;
@@ -20,6 +21,7 @@ mod submit;
 use clocks::Clocks;
 use deployment::Deployment;
 use leadership::Transfers;
+use locks::Locks;
 use pending::{Purpose, Requests};
 use promotion::Promotions;
 
@@ -33,7 +35,9 @@ use crate::runtime::replica::log::actor::{Indication, Note, Readiness, Request};
 use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::log::engine::Engine;
 use crate::runtime::replica::machine::application::Retries;
-use crate::runtime::replica::shared::call::{Action, Call, Input};
+use crate::runtime::replica::packs::intake::OpenProposals;
+use crate::runtime::replica::packs::pack::Pack;
+use crate::runtime::replica::shared::call::{Input, Kind, Lane};
 use crate::runtime::replica::shared::{Senders, Shared};
 use crate::runtime::replica::versions::probe::Prober;
 use crate::runtime::replica::versions::program::Program;
@@ -59,26 +63,24 @@ const ROUND: Tunable<Duration> =
 const HANDOVER: Tunable<Duration> =
     Tunable::new("handover timeout", Duration::from_secs(1), Duration::from_millis(250)..=Duration::from_secs(2));
 
-/// The number of inputs that are taken at once.
-const INPUTS: Tunable<usize> = Tunable::new("driver inputs", 4096, 1..=64);
+/// The longest time for which a shutdown waits for the release of locks. It allows for one election.
+const RELEASES: Duration = Duration::from_secs(3);
 
-pub(crate) struct Driver<O> {
+pub(crate) struct Driver {
     node: Handle<Request, Indication>,
-    applier: Applier<O>,
+    applier: Applier,
     shared: Arc<Shared>,
     senders: Senders,
 
-    /// The calls that wait to be submitted, by their place in the order of arrival.
-    queue: BTreeMap<u64, Call<O>>,
+    /// The packs of each lane that have room and wait to be submitted, by their place in the order of arrival.
+    queues: [BTreeMap<u64, Pack>; Lane::ALL.len()],
     arrivals: u64,
-    /// The place before which the queue has no reads.
-    first_read: u64,
     round: Round,
     /// The replica's own next command.
     own_command: Option<Command>,
     notes: VecDeque<(Id, Note)>,
     /// The requests that the engine has.
-    requests: Requests<O>,
+    requests: Requests,
     /// Whether a request was refused since the last tick.
     is_paused: bool,
 
@@ -91,6 +93,7 @@ pub(crate) struct Driver<O> {
     /// The reason to stop, if an indication has given one.
     failure: Option<Error>,
 
+    locks: Locks,
     deployment: Deployment,
     prober: Prober,
     reconciler: Option<Reconciler>,
@@ -100,11 +103,11 @@ pub(crate) struct Driver<O> {
     clocks: Clocks,
     /// Whether this replica or a peer needs the time. An application without it sends no notes for it.
     reads_clocks: bool,
-    /// Whether the first call in the queue waits for the time.
+    /// Whether the first pack in a queue waits for the time.
     is_missing_time: bool,
 }
 
-/// The node's next round, as the proposals in the queue see it.
+/// The node's next round, as the waiting proposals see it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Round {
     NotAwaited,
@@ -113,14 +116,14 @@ enum Round {
     Due,
 }
 
-/// A request that is not durable yet. Its output has the number of the first call in it.
+/// A request that is not durable yet. Its output has the number of the first pack in it.
 type Submission = Pin<Box<dyn Future<Output = (u64, Result<(), node::Error>)> + Send>>;
 
-impl<O: Send + 'static> Driver<O> {
+impl Driver {
     pub fn new(
         node: Handle<Request, Indication>,
         shared: Arc<Shared>,
-        applier: Applier<O>,
+        applier: Applier,
         readiness: Readiness,
         senders: Senders,
         program: Program,
@@ -136,9 +139,9 @@ impl<O: Send + 'static> Driver<O> {
             applier,
             shared,
             senders,
-            queue: BTreeMap::new(),
+            queues: Default::default(),
             arrivals: 0,
-            first_read: 0,
+            locks: Locks::default(),
             round: Round::NotAwaited,
             own_command: None,
             notes: VecDeque::new(),
@@ -156,7 +159,7 @@ impl<O: Send + 'static> Driver<O> {
     }
 
     /// Runs until the replica stops, closes everything, and then publishes the reason.
-    pub async fn run(mut self, mut inputs: mpsc::UnboundedReceiver<Input<O>>) {
+    pub async fn run(mut self, mut inputs: mpsc::UnboundedReceiver<Input>) {
         let reason = self.serve(&mut inputs).await;
         if matches!(reason, Error::Node(node::Error::ShutDown)) {
             let _ = timeout(HANDOVER.get(), self.hand_over()).await;
@@ -173,18 +176,17 @@ impl<O: Send + 'static> Driver<O> {
             tracing::error!("replica {} has stopped: {reason}", self.shared.id);
         }
         self.shared.subscribers.close();
-        self.senders.status.report_stop();
-        // This comes last: a caller that sees the reason may open the directory again at once.
-        self.senders.end.send_replace(Some(reason));
+        self.senders.report_stop(reason);
     }
 
-    async fn serve(&mut self, inputs: &mut mpsc::UnboundedReceiver<Input<O>>) -> Error {
+    async fn serve(&mut self, inputs: &mut mpsc::UnboundedReceiver<Input>) -> Error {
         let shared = self.shared.clone();
         let node = self.node.clone();
         let mut indications = node.indications();
         let mut submission = None::<Submission>;
         let mut next_round = pin!(node.next_round());
-        let mut batch = Vec::new();
+        let mut released = pin!(async { timeout(RELEASES, shared.locks.releases.closed()).await });
+        let mut is_stopping = false;
         let mut view = shared.view.clone();
         let mut members = shared.members.subscribe();
         members.mark_changed();
@@ -193,10 +195,12 @@ impl<O: Send + 'static> Driver<O> {
         let mut rounds = interval(ROUND.get());
         retries.set_missed_tick_behavior(MissedTickBehavior::Delay);
         rounds.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        self.applier.request_locks();
         loop {
             if let Some(failure) = self.failure.take() {
                 return failure;
             }
+            self.take_packs(OpenProposals::Leave);
             // One submission at a time lets the calls that arrive during its save form the next batch.
             submission = submission.or_else(|| self.submit());
             self.check_invariants();
@@ -208,12 +212,14 @@ impl<O: Send + 'static> Driver<O> {
             };
             tokio::select! {
                 biased;
+                _ = &mut released, if is_stopping => return node::Error::ShutDown.into(),
                 Ok(()) = view.changed() => self.follow(),
                 Ok(()) = members.changed() => {
                     if shared.members.is_gone() {
                         return Error::Removed;
                     }
                     self.compare_programs(0);
+                    self.follow_features();
                 }
                 _ = retries.tick() => self.on_tick(),
                 _ = rounds.tick() => self.on_round(),
@@ -232,16 +238,17 @@ impl<O: Send + 'static> Driver<O> {
                     self.round = Round::Due;
                     self.drain();
                 }
-                count = inputs.recv_many(&mut batch, INPUTS.get()) => {
-                    if count == 0 {
-                        return node::Error::ShutDown.into();
+                Some(input) = inputs.recv() => {
+                    match self.on_input(input) {
+                        Some(Error::Node(node::Error::ShutDown)) => is_stopping = true,
+                        Some(reason) => return reason,
+                        None => {}
                     }
-                    if submission.is_none() && node.takes_proposals() && batch.iter().any(Input::is_proposal) {
-                        burst::gather(|| inputs.len()).await;
-                        batch.extend((count..INPUTS.get()).map_while(|_| inputs.try_recv().ok()));
-                    }
-                    if let Some(reason) = batch.drain(..).find_map(|input| self.on_input(input)) {
-                        return reason;
+                    self.drain();
+                }
+                () = shared.intake.changed() => {
+                    if submission.is_none() && node.takes_proposals() && shared.intake.has_open_proposals() {
+                        burst::gather(|| shared.intake.arrivals() as usize).await;
                     }
                     // A flood of calls must not starve the next branch.
                     self.drain();
@@ -281,14 +288,35 @@ impl<O: Send + 'static> Driver<O> {
         let _ = tokio::join!(node.request(request), answered);
     }
 
-    /// Returns the reason to stop, if the input is one.
-    fn on_input(&mut self, input: Input<O>) -> Option<Error> {
-        match input {
-            Input::Call(call @ Call { action: Action::Local(_), .. }) => self.applier.local(call),
-            Input::Call(call) => {
+    /// Moves the packs for which there is room from the intake to the queues.
+    fn take_packs(&mut self, proposals: OpenProposals) {
+        for pack in self.shared.intake.take(proposals) {
+            if pack.kind() == Kind::Local {
+                self.applier.local(pack);
+            } else {
                 self.arrivals += 1;
-                self.queue.insert(self.arrivals, call);
+                self.enqueue(self.arrivals, pack);
             }
+        }
+    }
+
+    fn enqueue(&mut self, place: u64, pack: Pack) {
+        self.queues[pack.kind().lane() as usize].insert(place, pack);
+    }
+
+    fn has_queued_packs(&self) -> bool {
+        self.queues.iter().any(|queue| !queue.is_empty())
+    }
+
+    fn follow_features(&self) {
+        if self.shared.members.has_packs() {
+            self.shared.intake.start_packing_commands();
+        }
+    }
+
+    /// Returns the reason to stop, if the input is one.
+    fn on_input(&mut self, input: Input) -> Option<Error> {
+        match input {
             Input::Stored(index) => {
                 let stored = self.readiness.stored;
                 invariant!(index >= stored, "the durable index must not fall from {stored} to {index}");
@@ -297,6 +325,7 @@ impl<O: Send + 'static> Driver<O> {
             }
             Input::Propose(command) => self.own_command = Some(command),
             Input::Withdrawn => self.deployment.is_withdrawing = false,
+            Input::Locks(reported) => self.locks.on_report(*reported, &self.shared),
             Input::Send(to, message) => self.notes.push_back((to, Note::Transfer(message))),
             Input::TransferLeadership(to, reply) => {
                 if self.transfers.begin(to, reply) {
@@ -309,12 +338,18 @@ impl<O: Send + 'static> Driver<O> {
     }
 
     fn on_tick(&mut self) {
-        self.check_calls();
+        self.check_packs();
         self.is_paused = false;
         self.applier.release();
         self.readiness.is_hung = self.applier.is_hung();
         self.report_progress();
-        self.queue.retain(|_, call| !call.reply.is_closed());
+        self.follow_features();
+        // A pack that has room counts only results of its own kind as progress, also while it cannot be submitted.
+        self.take_packs(OpenProposals::Take);
+        for queue in &mut self.queues {
+            queue.retain(|_, pack| !pack.is_abandoned());
+        }
+        self.locks.forget_abandoned();
         self.read_new_clocks();
         self.shared.subscribers.report_gaps();
         self.senders.status.report(&self.shared);

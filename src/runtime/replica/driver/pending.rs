@@ -1,7 +1,7 @@
 //! The one table of the requests that the engine has, and has not answered.
 
 use crate::runtime::env::invariant;
-use crate::runtime::replica::shared::call::Call;
+use crate::runtime::replica::packs::pack::Pack;
 use std::collections::BTreeMap;
 
 /// The reason for a request of the driver itself. At most one is pending for each.
@@ -16,23 +16,23 @@ pub(super) enum Purpose {
     Transfer,
 }
 
-pub(super) enum Pending<O> {
-    /// A call, with the place in the queue to which a refusal returns it.
-    Call {
+pub(super) enum Pending {
+    /// A pack, with the place in its queue to which a refusal returns it.
+    Pack {
         place: u64,
-        call: Call<O>,
+        pack: Pack,
     },
     Own(Purpose),
 }
 
-pub(super) struct Requests<O> {
-    by_number: BTreeMap<u64, Pending<O>>,
-    /// An index of the table, which may hold thousands of calls.
+pub(super) struct Requests {
+    by_number: BTreeMap<u64, Pending>,
+    /// An index of the table, which may hold thousands of packs.
     by_purpose: BTreeMap<Purpose, u64>,
     next: u64,
 }
 
-impl<O> Requests<O> {
+impl Requests {
     pub fn new() -> Self {
         Requests { by_number: BTreeMap::new(), by_purpose: BTreeMap::new(), next: 0 }
     }
@@ -43,7 +43,7 @@ impl<O> Requests<O> {
     }
 
     /// Adds a request, and returns its number. It takes the place of an earlier one with the same purpose.
-    pub fn add(&mut self, pending: Pending<O>) -> u64 {
+    pub fn add(&mut self, pending: Pending) -> u64 {
         let number = self.next;
         self.next += 1;
         if let Pending::Own(purpose) = pending {
@@ -61,7 +61,7 @@ impl<O> Requests<O> {
         }
     }
 
-    pub fn remove(&mut self, number: u64) -> Option<Pending<O>> {
+    pub fn remove(&mut self, number: u64) -> Option<Pending> {
         let pending = self.by_number.remove(&number)?;
         if let Pending::Own(purpose) = pending {
             let indexed = self.by_purpose.remove(&purpose);
@@ -71,12 +71,12 @@ impl<O> Requests<O> {
     }
 
     /// Removes the requests from this number on.
-    pub fn remove_from(&mut self, first: u64) -> impl Iterator<Item = Pending<O>> + use<O> {
+    pub fn remove_from(&mut self, first: u64) -> impl Iterator<Item = Pending> + use<> {
         self.by_purpose.retain(|_, number| *number < first);
         self.by_number.split_off(&first).into_values()
     }
 
-    pub fn get(&self, number: u64) -> Option<&Pending<O>> {
+    pub fn get(&self, number: u64) -> Option<&Pending> {
         self.by_number.get(&number)
     }
 
@@ -89,10 +89,10 @@ impl<O> Requests<O> {
         self.by_number.len() - self.by_purpose.len() + usize::from(self.has(Purpose::OwnCommand))
     }
 
-    /// Returns each call with its place.
-    pub fn calls(&self) -> impl Iterator<Item = (u64, &Call<O>)> {
+    /// Returns each pack with its place.
+    pub fn packs(&self) -> impl Iterator<Item = (u64, &Pack)> {
         self.by_number.values().filter_map(|pending| match pending {
-            Pending::Call { place, call } => Some((*place, call)),
+            Pending::Pack { place, pack } => Some((*place, pack)),
             Pending::Own(_) => None,
         })
     }

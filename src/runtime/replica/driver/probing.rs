@@ -3,12 +3,13 @@
 use super::Driver;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::actor::Note;
-use crate::runtime::replica::shared::call::{Action, Call};
+use crate::runtime::replica::packs::intake::OpenProposals;
+use crate::runtime::replica::shared::call::Lane;
 use crate::runtime::replica::versions::probe::Probe;
 use stateright::actor::Id;
 use tokio::time::Instant;
 
-impl<O: Send + 'static> Driver<O> {
+impl Driver {
     /// Lets the members with other builds check the commands in the queue.
     pub(super) fn probe(&mut self) {
         let Some(peers) = self.deployment.peers_to_probe(&self.shared) else { return };
@@ -20,22 +21,22 @@ impl<O: Send + 'static> Driver<O> {
         }
     }
 
-    /// Returns `false` if all calls in the queue have passed.
+    /// Returns `false` if all packs in the queue have passed.
     fn begin_round(&mut self) -> bool {
+        self.take_packs(OpenProposals::Take);
         let mut commands = Vec::new();
         let mut bytes = 0;
         let mut last_place = None;
-        for (place, Call { action, .. }) in self.queue.range(self.prober.passed + 1..) {
-            bytes += action.weight();
+        for (&place, pack) in self.queues[Lane::Application as usize].range(self.prober.passed + 1..) {
+            bytes += pack.weight();
             if last_place.is_some() && bytes > self.shared.limits.batch() {
                 break;
             }
-            last_place = Some(*place);
-            if let Action::Propose(command) | Action::ProposeOnce { command, .. } = action
-                && let Some(command) = command.tagged()
-            {
-                commands.push((*place, command));
-            }
+            last_place = Some(place);
+            commands.extend(pack.collect(|slot, action| {
+                let logged = action.command().filter(|logged| logged.has_command())?;
+                Some(((place, slot), logged.command.clone()))
+            }));
         }
         let Some(last_place) = last_place else { return false };
         self.prober.begin(commands, last_place);
@@ -48,10 +49,10 @@ impl<O: Send + 'static> Driver<O> {
                 self.notes.push_back((peer, Note::Probe(Probe::respond(round, &commands, &self.shared.upgrades))));
             }
             Probe::Response { round, refusals } => {
-                for (place, reason) in self.prober.on_response(peer, round, refusals) {
-                    let Some(call) = self.queue.remove(&place) else { continue };
+                for ((place, slot), reason) in self.prober.on_response(peer, round, refusals) {
+                    let Some(pack) = self.queues[Lane::Application as usize].get(&place) else { continue };
                     let peer = usize::from(peer);
-                    call.answer(Err(Error::Invalid(format!("replica {peer} runs another build: {reason}"))));
+                    pack.answer(slot, Err(Error::Invalid(format!("replica {peer} runs another build: {reason}"))));
                 }
             }
         }

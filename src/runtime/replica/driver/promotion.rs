@@ -44,7 +44,7 @@ impl Promotions {
     }
 }
 
-impl<O: Send + 'static> Driver<O> {
+impl Driver {
     /// Reports the progress of a working machine to the leader, while this replica waits to become a voter.
     pub(super) fn report_progress(&mut self) {
         let shared = &self.shared;

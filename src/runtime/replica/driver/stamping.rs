@@ -7,7 +7,6 @@ use crate::runtime::replica::log::actor::Note;
 use crate::runtime::replica::log::clock_note::ClockNote;
 use crate::runtime::replica::machine::application::Retries;
 use crate::runtime::replica::shared::call::Action;
-use crate::runtime::replica::values::envelope::Request;
 use stateright::actor::Id;
 use tokio::time::Instant;
 
@@ -25,12 +24,14 @@ pub(super) struct Stamp {
 impl Stamp {
     /// Puts the time on the action's command if it needs one. Returns `false` if it must wait for that.
     pub fn put_on(self, action: &mut Action) -> bool {
-        let (Action::Propose(command) | Action::ProposeOnce { command, .. }) = action else { return true };
-        if command.envelope().is_none() && !(self.is_for_all && command.tagged().is_some()) {
+        let (Action::Propose(command) | Action::ProposeOnce { command, .. } | Action::Lock(command)) = action else {
+            return true;
+        };
+        if command.envelope.is_none() && !self.is_for_all {
             return true;
         }
         // A tick must not carry a wrong date into the time of an idle cluster. The log raises this earliest time.
-        if command.envelope().is_some_and(|envelope| matches!(envelope.request, Request::Tick(_))) {
+        if command.is_tick() {
             command.set_time(1);
             return true;
         }
@@ -43,7 +44,7 @@ impl Stamp {
     }
 }
 
-impl<O: Send + 'static> Driver<O> {
+impl Driver {
     pub(super) fn stamp(&mut self) -> Stamp {
         let configuration = self.shared.view.borrow().configuration;
         let time = self.reads_clocks.then(|| self.clocks.time(configuration, now())).flatten();
@@ -64,7 +65,7 @@ impl<O: Send + 'static> Driver<O> {
     }
 
     pub(super) fn read_all_clocks(&mut self) {
-        if self.is_missing_time && !self.queue.is_empty() {
+        if self.is_missing_time && self.has_queued_packs() {
             self.shared.note("commands wait for the clocks of a majority; check that it is reachable".into());
         }
         self.read_clocks(|_, _| true);

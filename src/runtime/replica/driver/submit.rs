@@ -8,7 +8,10 @@ use crate::runtime::host::Reconciler;
 use crate::runtime::replica::log::actor::Request;
 use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::log::engine::{View, WINDOW};
-use crate::runtime::replica::shared::call::{Action, Call};
+use crate::runtime::replica::log::packed::Packed;
+use crate::runtime::replica::packs::intake::OpenProposals;
+use crate::runtime::replica::packs::pack::Pack;
+use crate::runtime::replica::shared::call::{Action, Lane};
 use std::sync::LazyLock;
 
 type Batch = Vec<raft::Request<Command>>;
@@ -16,7 +19,7 @@ type Batch = Vec<raft::Request<Command>>;
 /// The query of every read, which only establishes an order.
 static BARRIER: LazyLock<Command> = LazyLock::new(|| Command::Plain([][..].into()));
 
-impl<O: Send + 'static> Driver<O> {
+impl Driver {
     /// Makes the next request, if there is one.
     pub(super) fn submit(&mut self) -> Option<Submission> {
         let first = self.requests.next_number();
@@ -67,7 +70,7 @@ impl<O: Send + 'static> Driver<O> {
             if !self.deployment.holds_calls(&self.shared) {
                 self.add_reads(&mut batch);
             }
-            if self.own_command.is_some() || !self.queue.is_empty() {
+            if self.own_command.is_some() || self.has_queued_packs() || self.shared.intake.has_open_proposals() {
                 self.round = Round::Awaited;
             }
             return batch;
@@ -80,7 +83,7 @@ impl<O: Send + 'static> Driver<O> {
             batch.push(raft::Request::ProposeAll { number, commands: vec![command] });
         }
         if !self.deployment.holds_calls(&self.shared) {
-            self.add_calls(&mut batch);
+            self.add_packs(&mut batch);
         }
         batch
     }
@@ -97,69 +100,68 @@ impl<O: Send + 'static> Driver<O> {
         }
     }
 
-    /// Moves calls from the queue to the batch, in the order of their arrival. The reads then follow the proposals,
+    /// Moves packs from each queue to the batch, in the order of their arrival. The reads then follow the proposals,
     /// whose messages could not leave early behind theirs.
-    fn add_calls(&mut self, batch: &mut Batch) {
-        if self.queue.is_empty() {
+    fn add_packs(&mut self, batch: &mut Batch) {
+        self.take_packs(OpenProposals::Take);
+        if !self.has_queued_packs() {
             return;
         }
-        let passed = self.last_passed();
         let stamp = self.stamp();
         let mut reads = Vec::new();
-        let mut bytes = 0;
         self.is_missing_time = false;
-        while let Some(mut entry) = self.queue.first_entry().filter(|entry| *entry.key() <= passed) {
-            let weight = entry.get().action.weight();
-            let is_window_full = self.requests.in_window() + reads.len() >= WINDOW.get();
-            if bytes > 0 && bytes + weight > self.shared.limits.batch() || is_window_full {
-                break;
-            }
-            if !stamp.put_on(&mut entry.get_mut().action) {
-                self.on_missing_time();
-                break;
-            }
-            let (place, call) = entry.remove_entry();
-            if call.action.is_read() {
-                reads.push((place, call));
-            } else if self.add_call(batch, place, call) {
-                bytes += weight;
+        for lane in Lane::ALL {
+            let passed = self.last_passed(lane);
+            let mut bytes = 0;
+            while let Some(entry) = self.queues[lane as usize].first_entry().filter(|entry| *entry.key() <= passed) {
+                let weight = entry.get().weight();
+                let is_window_full = self.requests.in_window() + reads.len() >= WINDOW.get();
+                if bytes > 0 && bytes + weight > self.shared.limits.batch() || is_window_full {
+                    break;
+                }
+                if !entry.get().all(|_, action| stamp.put_on(action)) {
+                    self.on_missing_time();
+                    break;
+                }
+                let (place, pack) = entry.remove_entry();
+                if pack.kind().is_read() {
+                    reads.push((place, pack));
+                } else {
+                    self.add_pack(batch, place, pack);
+                    bytes += weight;
+                }
             }
         }
-        for (place, call) in reads {
-            self.add_call(batch, place, call);
+        for (place, pack) in reads {
+            self.add_pack(batch, place, pack);
         }
     }
 
     /// Moves only reads to the batch. They need no round, and would not see the proposals that they overtake anyway:
     /// a read waits only for what is committed.
     fn add_reads(&mut self, batch: &mut Batch) {
-        let passed = self.last_passed();
-        while self.requests.in_window() < WINDOW.get()
-            && let Some((&place, call)) = self.queue.range(self.first_read..).next()
-            && place <= passed
-        {
-            self.first_read = place + 1;
-            if call.action.is_read()
-                && let Some(call) = self.queue.remove(&place)
-            {
-                self.add_call(batch, place, call);
+        for lane in Lane::ALL {
+            let passed = self.last_passed(lane);
+            let free = WINDOW.get() - self.requests.in_window();
+            let reads = self.queues[lane as usize].extract_if(..=passed, |_, pack| pack.kind().is_read());
+            for (place, pack) in Vec::from_iter(reads.take(free)) {
+                self.add_pack(batch, place, pack);
             }
         }
     }
 
-    /// Returns `false` if the caller has given up. It has then reported that its command is not applied.
-    fn add_call(&mut self, batch: &mut Batch, place: u64, call: Call<O>) -> bool {
-        if call.reply.is_closed() || !call.claim.take() {
-            return false;
+    /// The callers that have given up are left out. They have reported that their commands are not applied.
+    fn add_pack(&mut self, batch: &mut Batch, place: u64, mut pack: Pack) {
+        let number = self.requests.next_number();
+        if pack.submit(|actions| append(batch, number, actions)).is_some() {
+            self.requests.add(Pending::Pack { place, pack });
         }
-        append(batch, self.requests.next_number(), &call.action);
-        self.requests.add(Pending::Call { place, call });
-        true
     }
 
-    /// Returns the last place in the queue whose call needs no further probe.
-    fn last_passed(&self) -> u64 {
-        if self.deployment.program.other_builds.is_empty() { u64::MAX } else { self.prober.passed }
+    /// Returns the last place in a queue whose pack needs no further probe.
+    fn last_passed(&self, lane: Lane) -> u64 {
+        let is_probed = lane == Lane::Application && !self.deployment.program.other_builds.is_empty();
+        if is_probed { self.prober.passed } else { u64::MAX }
     }
 
     fn next_configuration(&mut self, view: &View) -> Option<raft::Configuration> {
@@ -186,17 +188,26 @@ impl<O: Send + 'static> Driver<O> {
     }
 }
 
-/// Consecutive proposals share a request, in which the engine gives them consecutive numbers.
-fn append(batch: &mut Batch, number: u64, action: &Action) {
-    match (action, batch.last_mut()) {
-        (Action::Propose(command), Some(raft::Request::ProposeAll { commands, .. })) => commands.push(command.clone()),
-        (Action::Propose(command), _) => {
-            batch.push(raft::Request::ProposeAll { number, commands: vec![command.clone()] });
+/// Adds the calls of one pack to the batch, under one number.
+fn append(batch: &mut Batch, number: u64, actions: &[&Action]) {
+    let command = match actions {
+        [Action::Read(_) | Action::ReadLocks, ..] => {
+            return batch.push(raft::Request::Read { number, query: BARRIER.clone() });
         }
-        (&Action::ProposeOnce { session, serial, ref command, .. }, _) => {
-            batch.push(raft::Request::ProposeOnce { number, session, serial, command: command.clone() });
+        [Action::OpenSession] => return batch.push(raft::Request::Open { number }),
+        &[&Action::ProposeOnce { session, serial, ref command, .. }] => {
+            return batch.push(raft::Request::ProposeOnce { number, session, serial, command: command.clone().into() });
         }
-        (Action::OpenSession, _) => batch.push(raft::Request::Open { number }),
-        (Action::Read(_) | Action::Local(_), _) => batch.push(raft::Request::Read { number, query: BARRIER.clone() }),
+        [Action::Change(command)] => command.clone(),
+        // Every release can read this entry, and it shares the command's bytes.
+        [Action::Propose(command) | Action::Lock(command)] => command.clone().into(),
+        several => Command::Pack(Packed::of(
+            several.iter().map(|action| action.command().expect("only commands share a pack")),
+        )),
+    };
+    // Consecutive proposals share a request, in which the engine gives them consecutive numbers.
+    match batch.last_mut() {
+        Some(raft::Request::ProposeAll { commands, .. }) => commands.push(command),
+        _ => batch.push(raft::Request::ProposeAll { number, commands: vec![command] }),
     }
 }

@@ -1,67 +1,69 @@
 //! Carries operations on locks, and the ticks of idempotency keys, to the log of a replica.
 
-use super::relay;
 use crate::runtime::codec::Encoding;
 use crate::runtime::env::lock;
 use crate::runtime::replica::calls::handle::Replica;
 use crate::runtime::replica::error::Error;
-use crate::runtime::replica::log;
+use crate::runtime::replica::log::command::Logged;
 use crate::runtime::replica::machine::locks::table::Table;
-use crate::runtime::replica::shared::call::{Action, Reply, Task};
+use crate::runtime::replica::shared::Shared;
+use crate::runtime::replica::shared::call::Action;
 use crate::runtime::replica::shared::locks::LockView;
 use crate::runtime::replica::values::envelope::Request;
-use crate::runtime::replica::values::lock::{Change, Command, Operation};
+use crate::runtime::replica::values::lock::{Change, Operation};
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::tagged::Tagged;
+use crate::service::idempotency::Tick;
+use std::sync::Arc;
 
-/// A handle to a replica of any machine in memory. It proposes no command of the handle's type.
+/// A way to the log of a replica of any machine in memory. It does not keep the replica running.
 #[derive(Clone)]
-pub(in crate::runtime) struct Carrier(Replica<Command, ()>);
+pub(in crate::runtime) struct Carrier {
+    pub(super) shared: Arc<Shared>,
+}
 
 impl Carrier {
-    pub(super) fn new(replica: Replica<Command, ()>) -> Self {
-        Carrier(replica)
-    }
-
-    /// Returns a carrier that keeps the replica running.
-    pub fn of<C, O: Send + 'static>(replica: &Replica<C, O>) -> Self {
-        Carrier(relay::untyped(replica.inputs.0.clone(), replica.shared.clone(), replica.inputs.clone()))
-    }
-
-    pub fn replica(&self) -> &Replica<Command, ()> {
-        &self.0
+    pub fn of<C, O>(replica: &Replica<C, O>) -> Self {
+        Carrier { shared: replica.shared.clone() }
     }
 
     pub fn view(&self) -> &LockView {
-        &self.0.shared.locks
+        &self.shared.locks
     }
 
     /// Returns the table, linearizably.
     pub async fn read(&self) -> Result<Table, Error> {
-        self.0.call(Action::Read(Task::Query(Box::new(|_| {})))).await?;
+        self.shared.call(Action::ReadLocks).await?;
         Ok(self.view().table())
     }
 
     /// Replicates a change, and returns a copy of the table from then or later.
     pub async fn submit(&self, change: Change) -> Result<Table, Error> {
-        let shared = &self.0.shared;
+        let shared = &self.shared;
         // A new replica does not know the history of its cluster.
         if !shared.members.is_admitted() || lock(&shared.figures).last_log_index == 0 {
             self.read().await?;
         }
         let operation = Operation { restores: lock(&shared.figures).restores(), change };
-        match self.propose(Request::Lock(operation)).await {
+        match shared.call(Action::Lock(self.without_command(Request::Lock(operation)))).await {
             Ok(_) => Ok(self.view().table()),
-            // The command is in a snapshot, which the machine may not have yet.
+            // The operation is in a snapshot, which the table may not have yet.
             Err(Error::OutputLost) => self.read().await,
             Err(error) => Err(error),
         }
     }
 
-    /// Replicates a request that has no command.
-    pub(super) async fn propose(&self, request: Request) -> Reply<()> {
-        let tag = Tag::new(*self.0.shared.version.borrow(), Encoding::Cbor);
-        let nothing = Tagged { bytes: [][..].into(), tag, session: 0 };
-        self.0.call(Action::Propose(log::command::Command::enveloped(request, nothing))).await
+    /// Replicates a tick, and waits until the machine has aged its keys.
+    pub(super) async fn tick(&self, tick: Tick) -> Result<(), Error> {
+        self.shared.call(Action::Propose(self.without_command(Request::Tick(tick)))).await.map(drop)
+    }
+
+    pub(super) fn is_leader(&self) -> bool {
+        self.shared.leader() == Some(self.shared.id)
+    }
+
+    fn without_command(&self, request: Request) -> Logged {
+        let tag = Tag::new(*self.shared.version.borrow(), Encoding::Cbor);
+        Logged::enveloped(request, Tagged { bytes: [][..].into(), tag, session: 0 })
     }
 }

@@ -1,28 +1,26 @@
 //! Advances the clock on which [idempotency keys](crate::service::idempotency) age, with the monotonic clock of leases.
 
 use super::carrier::Carrier;
-use crate::runtime::replica::values::envelope::Request;
 use crate::service::idempotency::Timer;
 use tokio::time::sleep;
 
 /// Runs as long as the replica, and sleeps while there are no keys.
 pub(super) async fn run(carrier: &Carrier) {
-    let replica = carrier.replica();
     let clock = carrier.view().clock;
     let started = clock.now();
-    let mut schedules = replica.shared.key_schedule.subscribe();
+    let mut schedules = carrier.shared.key_schedule.subscribe();
     let mut timer = Timer::default();
     let mut poll = || {
         // The time is read second, so that no measurement starts before its reading.
-        let schedule = *replica.shared.key_schedule.borrow();
+        let schedule = *carrier.shared.key_schedule.borrow();
         timer.poll(schedule, clock.now() - started)
     };
     while schedules.wait_for(Option::is_some).await.is_ok() {
         if let Some(tick) = poll()
-            && replica.leader() == Some(replica.id())
+            && carrier.is_leader()
         {
             // If this fails, the tick is still due.
-            let _ = carrier.propose(Request::Tick(tick)).await;
+            let _ = carrier.tick(tick).await;
             // The next measurement starts at once, or each tick would lose a period.
             poll();
         }

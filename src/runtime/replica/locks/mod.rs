@@ -11,7 +11,6 @@ pub mod carrier;
 pub mod countdown;
 mod key_clock;
 pub mod monitor;
-mod relay;
 pub mod timers;
 
 pub(in crate::runtime) use super::machine::locks::{queues::Queues, table::Table, tokens::MAX_FLOOR};

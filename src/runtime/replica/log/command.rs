@@ -1,5 +1,6 @@
 //! The entries of the log: the application's commands, and the replicas' own.
 
+use super::packed::Packed;
 use crate::runtime::replica::members::reuse::Reuse;
 use crate::runtime::replica::members::roster::{Join, Role};
 use crate::runtime::replica::values::encoding::Blob;
@@ -24,6 +25,8 @@ pub(crate) enum Command {
     Confirm(u32),
     Enveloped(Box<Envelope>, Tagged),
     Reuse(Box<Reuse>),
+    /// Several commands, which take consecutive indices.
+    Pack(Packed),
     /// The marker at which replicas compare their states. It must stay last, because it has no stored position.
     #[serde(skip)]
     Compare,
@@ -47,60 +50,17 @@ impl<'d> Deserialize<'d> for Command {
     }
 }
 
-impl From<Tagged> for Command {
-    fn from(command: Tagged) -> Self {
-        if command.is_plain() { Command::Plain(command.bytes) } else { Command::Tagged(command) }
+impl From<Logged> for Command {
+    fn from(Logged { envelope, command }: Logged) -> Self {
+        match envelope {
+            Some(envelope) => Command::Enveloped(Box::new(envelope), command),
+            None if command.is_plain() => Command::Plain(command.bytes),
+            None => Command::Tagged(command),
+        }
     }
 }
 
 impl Command {
-    /// The driver adds the time when it submits the command.
-    pub fn enveloped(request: Request, command: Tagged) -> Self {
-        Command::Enveloped(Box::new(Envelope::new(request)), command)
-    }
-
-    /// Returns the application's command, if this has one.
-    pub fn tagged(&self) -> Option<Tagged> {
-        self.logged().filter(Logged::has_command).map(|logged| logged.command)
-    }
-
-    /// Returns what the machine's thread gets, if the command takes an index.
-    pub fn logged(&self) -> Option<Logged> {
-        match self {
-            Command::Plain(bytes) => Some(Tagged::plain(bytes).into()),
-            Command::Tagged(command) => Some(command.clone().into()),
-            Command::Enveloped(envelope, command) => {
-                Some(Logged { envelope: Some(Envelope::clone(envelope)), command: command.clone() })
-            }
-            _ => None,
-        }
-    }
-
-    pub fn envelope(&self) -> Option<&Envelope> {
-        match self {
-            Command::Enveloped(envelope, _) => Some(envelope),
-            _ => None,
-        }
-    }
-
-    /// Sets the time of a command that takes an index, and gives it an envelope if it has none.
-    pub fn set_time(&mut self, time: u64) {
-        if let Command::Enveloped(envelope, _) = self {
-            envelope.time = time;
-        } else if let Some(command) = self.tagged() {
-            *self = Command::Enveloped(Box::new(Envelope { time, request: Request::Plain }), command);
-        }
-    }
-
-    /// Gives a command with a key the form that Synod 0.1.1 reads.
-    pub fn make_dated(&mut self) {
-        if let Command::Enveloped(envelope, _) = self
-            && let Request::Keyed(keyed) = &envelope.request
-        {
-            envelope.request = Request::Dated(keyed.clone());
-        }
-    }
-
     /// Returns the reused ID and the generation that this command assigns.
     pub fn assignment(&self) -> Option<(usize, u64)> {
         if let Command::Reuse(reuse) = self { reuse.assignment() } else { None }
@@ -110,6 +70,7 @@ impl Command {
         match self {
             Command::Plain(bytes) | Command::Tagged(Tagged { bytes, .. }) => bytes.weight(),
             Command::Enveloped(envelope, command) => envelope.weight() + command.bytes.weight(),
+            Command::Pack(packed) => packed.weight(),
             Command::Join(join) => (size_of::<Join>() + join.address.len()) as u64,
             Command::Reuse(reuse) => (size_of::<Reuse>() + reuse.address().map_or(0, str::len)) as u64,
             Command::Report(_) => size_of::<Report>() as u64,
@@ -119,7 +80,7 @@ impl Command {
     }
 }
 
-/// A committed command that has an index.
+/// A command that takes an index.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(crate) struct Logged {
     pub envelope: Option<Envelope>,
@@ -133,6 +94,29 @@ impl From<Tagged> for Logged {
 }
 
 impl Logged {
+    /// The driver adds the time when it submits the command.
+    pub fn enveloped(request: Request, command: Tagged) -> Self {
+        Logged { envelope: Some(Envelope::new(request)), command }
+    }
+
+    /// Sets the time, and gives the command an envelope if it has none.
+    pub fn set_time(&mut self, time: u64) {
+        self.envelope.get_or_insert(Envelope::new(Request::Plain)).time = time;
+    }
+
+    /// Gives a command with a key the form that Synod 0.1.1 reads.
+    pub fn make_dated(&mut self) {
+        if let Some(envelope) = &mut self.envelope
+            && let Request::Keyed(keyed) = &envelope.request
+        {
+            envelope.request = Request::Dated(keyed.clone());
+        }
+    }
+
+    pub fn is_tick(&self) -> bool {
+        self.envelope.as_ref().is_some_and(|envelope| matches!(envelope.request, Request::Tick(_)))
+    }
+
     pub fn has_command(&self) -> bool {
         self.envelope.as_ref().is_none_or(Envelope::has_command)
     }
@@ -144,7 +128,7 @@ impl Logged {
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(crate) enum Output {
-    /// The index of the command, or of the last command before a read.
+    /// The index of the command or of the first one in a pack, or that of the last command before a read.
     Index(u64),
     Member(Result<(), String>),
 }

@@ -10,6 +10,7 @@ pub mod command;
 pub mod engine;
 pub mod fence;
 pub mod figures;
+pub mod packed;
 pub mod promises;
 pub mod retries;
 pub mod stand_in;

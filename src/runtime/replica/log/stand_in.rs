@@ -9,7 +9,7 @@ use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::members::reuse::Generations;
 use crate::runtime::replica::members::roster::Roster;
 use crate::runtime::replica::values::encoding::Blob;
-use crate::runtime::replica::values::envelope::{Envelope, Request};
+use crate::runtime::replica::values::envelope::Envelope;
 use crate::runtime::replica::values::numbering::Numbering;
 use crate::runtime::replica::values::tagged::Tagged;
 use crate::runtime::replica::versions::activation::Versions;
@@ -171,8 +171,7 @@ impl StandIn {
     /// on disk need not store the time.
     fn commit(&mut self, mut logged: Logged) -> Output {
         // A tick has no date, and no client sees its index.
-        let is_tick = || logged.envelope.as_ref().is_some_and(|envelope| matches!(envelope.request, Request::Tick(_)));
-        if self.must_jump && !is_tick() {
+        if self.must_jump && !logged.is_tick() {
             self.must_jump = false;
             // The replicated time may be that of the backup, which is the same at each restore.
             self.numbering.jump(self.index, logged.envelope.as_ref().map_or(0, |envelope| envelope.time));
@@ -186,7 +185,7 @@ impl StandIn {
             self.index
         );
         if self.time > 0 {
-            logged.envelope.get_or_insert(Envelope::new(Request::Plain)).time = self.time;
+            logged.set_time(self.time);
         }
         if logged.command.session > 0 {
             self.last_commands.record(self.index, &logged.command);
@@ -203,8 +202,17 @@ impl StateMachine for StandIn {
 
     fn apply(&mut self, command: &Command) -> Output {
         match command {
-            Command::Plain(_) | Command::Tagged(_) | Command::Enveloped(..) => {
-                self.commit(command.logged().expect("these take an index"))
+            Command::Plain(bytes) => self.commit(Tagged::plain(bytes).into()),
+            Command::Tagged(command) => self.commit(command.clone().into()),
+            Command::Enveloped(envelope, command) => {
+                self.commit(Logged { envelope: Some(Envelope::clone(envelope)), command: command.clone() })
+            }
+            Command::Pack(packed) => {
+                let first = self.index + 1;
+                for logged in packed.commands() {
+                    self.commit(logged);
+                }
+                Output::Index(first)
             }
             Command::Join(join) => Output::Member(self.roster.joined(join).map(|new| self.roster = new.into())),
             Command::Report(report) => {

@@ -1,42 +1,49 @@
-//! A pending call from a handle to the state machine.
+//! What a call asks for, and the messages between the driver and the machine's thread.
 
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::log::command::{Command, Logged};
 use crate::runtime::replica::log::stand_in::{Image, Updates};
 use crate::runtime::replica::log::transfer::Transfer;
+use crate::runtime::replica::machine::locks::table::Table;
+use crate::runtime::replica::packs::pack::{Pack, Room};
 use crate::runtime::replica::values::encoding::Blob;
 use stateright::actor::Id;
 use std::any::Any;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
+use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::sync::{Arc, Mutex};
-use tokio::sync::{OwnedSemaphorePermit, oneshot};
+use tokio::sync::oneshot;
 
 /// A message to the driver.
-pub(crate) enum Input<O> {
-    Call(Call<O>),
+pub(crate) enum Input {
     /// The machine is durable up to this index.
     Stored(u64),
     /// A command of the replica itself, which may be dropped.
     Propose(Command),
     /// The replica has withdrawn its report for another version, and may serve.
     Withdrawn,
+    /// The locks that the machine has, which the driver has asked for.
+    Locks(Box<LocksAt>),
     Send(Id, Transfer),
     TransferLeadership(Id, oneshot::Sender<Result<(), Error>>),
     Stop(Error),
 }
 
-impl<O> Input<O> {
-    pub fn is_proposal(&self) -> bool {
-        matches!(self, Input::Call(call) if !call.action.is_read())
-    }
+/// The table of locks after the command at a position.
+pub(crate) struct LocksAt {
+    pub position: u64,
+    /// The replicated time.
+    pub time: u64,
+    pub table: Table,
 }
 
 pub(crate) enum Action {
-    Propose(Command),
+    Propose(Logged),
+    /// A command that takes no index, such as a change of the members.
+    Change(Command),
     ProposeOnce {
         session: u64,
         serial: u64,
-        command: Command,
+        command: Logged,
         /// Whether equal commands can have their bytes in different orders.
         is_unordered: bool,
     },
@@ -45,6 +52,27 @@ pub(crate) enum Action {
     Read(Task),
     /// A task that runs at once.
     Local(Task),
+    /// An operation on the locks. It is answered once the replica's table has it.
+    Lock(Logged),
+    /// Waits until that table has every acknowledged operation.
+    ReadLocks,
+}
+
+/// Only calls of one kind share a pack.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Kind {
+    Proposal,
+    Read,
+    Local,
+    Lock,
+    LockRead,
+}
+
+/// Each lane has its own queue and its own room, so that a renewal never waits behind the application's calls.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Lane {
+    Locks,
+    Application,
 }
 
 /// Work for the machine's thread that leaves the state unchanged.
@@ -52,7 +80,7 @@ pub(crate) enum Task {
     /// A query of the command type.
     Read(Blob),
     /// A function of the application's machine, which sends the result itself.
-    Query(Box<dyn FnMut(&dyn Any) + Send>),
+    Query(Box<dyn FnOnce(&dyn Any) + Send>),
     Checkpoint,
     Export(Arc<Export>),
 }
@@ -67,14 +95,33 @@ pub(crate) struct Export {
 }
 
 impl Action {
-    pub fn is_read(&self) -> bool {
-        matches!(self, Action::Read(_) | Action::Local(_))
+    pub fn kind(&self) -> Kind {
+        match self {
+            Action::Propose(_) | Action::Change(_) | Action::ProposeOnce { .. } | Action::OpenSession => Kind::Proposal,
+            Action::Read(_) => Kind::Read,
+            Action::Local(_) => Kind::Local,
+            Action::Lock(_) => Kind::Lock,
+            Action::ReadLocks => Kind::LockRead,
+        }
+    }
+
+    /// Returns `false` if the engine must answer this call on its own.
+    pub fn may_share_request(&self) -> bool {
+        !matches!(self, Action::Change(_) | Action::ProposeOnce { .. } | Action::OpenSession)
+    }
+
+    /// Returns the command, if it takes an index.
+    pub fn command(&self) -> Option<&Logged> {
+        match self {
+            Action::Propose(command) | Action::ProposeOnce { command, .. } | Action::Lock(command) => Some(command),
+            _ => None,
+        }
     }
 
     /// Returns whether making the call again only repeats its answer.
     pub fn is_repeatable(&self) -> bool {
         match self {
-            Action::Propose(command) => command.envelope().is_some_and(|envelope| envelope.is_repeatable()),
+            Action::Propose(command) => command.envelope.as_ref().is_some_and(|envelope| envelope.is_repeatable()),
             action => matches!(action, Action::ProposeOnce { .. }),
         }
     }
@@ -82,60 +129,57 @@ impl Action {
     /// Returns the bytes that the call counts for while it is in flight.
     pub fn weight(&self) -> u64 {
         match self {
-            Action::Propose(command) | Action::ProposeOnce { command, .. } => command.weight(),
+            Action::Propose(command) | Action::ProposeOnce { command, .. } | Action::Lock(command) => command.weight(),
+            Action::Change(command) => command.weight(),
             Action::Read(Task::Read(query)) | Action::Local(Task::Read(query)) => query.weight(),
             _ => 1,
         }
     }
 }
 
+impl Kind {
+    pub const COUNT: usize = Kind::LockRead as usize + 1;
+
+    pub fn is_read(self) -> bool {
+        matches!(self, Kind::Read | Kind::Local | Kind::LockRead)
+    }
+
+    pub fn lane(self) -> Lane {
+        if matches!(self, Kind::Lock | Kind::LockRead) { Lane::Locks } else { Lane::Application }
+    }
+}
+
+impl Lane {
+    /// The driver serves them in this order.
+    pub const ALL: [Lane; 2] = [Lane::Locks, Lane::Application];
+}
+
+/// An output of the machine. Only its thread and the handles know the type.
+pub(crate) type AnyOutput = Box<dyn Any + Send>;
+
 /// The index of the command, or of the last one before a task, or the ID of a new session; and the output, if any.
-pub(crate) type Reply<O> = Result<(u64, Option<O>), Error>;
-
-pub(crate) struct Call<O> {
-    pub action: Action,
-    pub claim: Claim,
-    pub reply: oneshot::Sender<Reply<O>>,
-    /// Held until the call is answered, even if the caller has stopped waiting.
-    pub _room: OwnedSemaphorePermit,
-}
-
-impl<O> Call<O> {
-    pub fn answer(self, answer: Reply<O>) {
-        // The caller may have stopped waiting.
-        let _ = self.reply.send(answer);
-    }
-}
-
-/// Decides the race between the driver, which submits a call, and its caller, which gives up.
-#[derive(Clone, Default)]
-pub(crate) struct Claim(Arc<AtomicBool>);
-
-impl Claim {
-    /// Returns `true` unless the other side has the claim.
-    pub fn take(&self) -> bool {
-        !self.0.swap(true, SeqCst)
-    }
-
-    pub fn is_taken(&self) -> bool {
-        self.0.load(SeqCst)
-    }
-
-    /// Gives up the driver's claim: the call was refused, and had no effect.
-    pub fn release(&self) {
-        self.0.store(false, SeqCst);
-    }
-}
+pub(crate) type Reply<O = AnyOutput> = Result<(u64, Option<O>), Error>;
 
 /// The results of a step of the engine.
-pub(crate) struct Committed<O> {
+pub(crate) struct Committed {
     /// The index of the first command.
     pub first: u64,
     pub image: Option<Image>,
     pub commands: Vec<Logged>,
     pub updates: Updates,
-    /// The calls that proposed some of them, or earlier ones, each with the index of its command.
-    pub proposals: Vec<(u64, Call<O>)>,
+    /// The packs that have proposed some of them, or earlier ones, each with the index of its first command.
+    pub proposals: Vec<(u64, Pack)>,
     /// The reads that may be answered once the commands are applied.
-    pub reads: Vec<Call<O>>,
+    pub reads: Vec<Pack>,
+    /// The room of the operations on locks among the commands, which the driver answers.
+    pub rooms: Vec<Room>,
+    /// The driver's table of locks after the commands, if invariants are checked.
+    pub locks: Option<Box<Table>>,
+}
+
+impl Committed {
+    /// Returns whether anything but the machine waits for the commands.
+    pub fn is_awaited(&self) -> bool {
+        !(self.proposals.is_empty() && self.reads.is_empty() && self.rooms.is_empty() && self.updates.is_empty())
+    }
 }

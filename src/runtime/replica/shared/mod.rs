@@ -6,7 +6,6 @@
 pub mod applied;
 pub mod call;
 pub mod locks;
-mod progress;
 pub mod status;
 
 // The links in the documentation of this group name public items through `super`.
@@ -14,9 +13,8 @@ pub mod status;
 use super::*;
 
 use applied::Subscribers;
-use call::{Action, Call, Reply, Task};
+use call::{Action, Reply, Task};
 use locks::LockView;
-use progress::Progress;
 use status::{Reporter, Status};
 
 use crate::quorum::ProcessSet;
@@ -29,6 +27,7 @@ use crate::runtime::replica::limits::Limits;
 use crate::runtime::replica::log::engine::{Engine, View};
 use crate::runtime::replica::log::figures::Figures;
 use crate::runtime::replica::machine::application::Declared;
+use crate::runtime::replica::packs::intake::Intake;
 use crate::runtime::replica::storage::last_snapshot::LastSnapshot;
 use crate::runtime::replica::values::numbering::{NUMBERING, Numbering};
 use crate::runtime::replica::values::upgrade::Upgrades;
@@ -42,9 +41,9 @@ use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering::Relaxed};
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use tokio::sync::{Semaphore, watch};
+use tokio::sync::watch;
 use tokio::time::Instant;
 
 /// The bytes of commands that may wait in a stream of applied commands.
@@ -82,8 +81,7 @@ pub(crate) struct Shared {
     pub members: Arc<Members>,
     pub counters: Arc<Counters>,
     pub subscribers: Isolated<Subscribers>,
-    /// A permit for each byte that may be in flight.
-    pub room: Arc<Semaphore>,
+    pub intake: Arc<Intake>,
     pub view: watch::Receiver<View>,
     pub figures: Arc<Mutex<Figures>>,
     pub status: watch::Receiver<Status>,
@@ -126,7 +124,6 @@ pub(crate) struct Shared {
     pub last_snapshot: LastSnapshot,
     /// The reason why the replica has stopped, once it has.
     pub end: watch::Receiver<Option<Error>>,
-    pub progress: Progress,
     pub locks: LockView,
     /// The last noted obstacle, with the time of the note.
     obstacle: Mutex<Option<(Instant, String)>>,
@@ -149,15 +146,26 @@ pub(crate) struct Senders {
     pub version: watch::Sender<u32>,
     pub restrictions: watch::Sender<Restrictions>,
     pub status: Reporter,
-    pub end: watch::Sender<Option<Error>>,
+    end: watch::Sender<Option<Error>>,
+    intake: Arc<Intake>,
 }
 
-/// The handles of a replica outlive its simulated process.
+impl Senders {
+    /// Publishes the reason for a stop. A caller that sees it may open the directory again at once.
+    pub fn report_stop(&self, reason: Error) {
+        self.status.report_stop();
+        self.end.send_replace(Some(reason.clone()));
+        self.intake.close(reason);
+    }
+}
+
+/// The handles of a replica outlive its runtime, and its simulated process.
 impl Drop for Senders {
     fn drop(&mut self) {
         if env::is_killed() {
-            self.status.report_stop();
-            self.end.send_replace(Some(node::Error::ShutDown.into()));
+            self.report_stop(node::Error::ShutDown.into());
+        } else {
+            self.intake.close(node::Error::RuntimeEnded.into());
         }
     }
 }
@@ -190,7 +198,7 @@ impl Shared {
             members,
             counters,
             subscribers: Isolated(Subscribers::new(STREAM_BYTES.get())),
-            room: Arc::new(Semaphore::new(settings.limits.in_flight() as usize)),
+            intake: Intake::new(settings.limits),
             view: view.subscribe(),
             figures: Arc::default(),
             status: status.subscribe(),
@@ -216,12 +224,12 @@ impl Shared {
             is_saving: AtomicBool::new(false),
             last_snapshot: LastSnapshot::default(),
             end: end.subscribe(),
-            progress: Progress::new(),
             locks: LockView::new(),
             obstacle: Mutex::new(None),
         };
         let status = Reporter::new(status, &settings.cluster, shared.id);
-        (Arc::new(shared), Senders { version, restrictions, status, end }, view)
+        let intake = shared.intake.clone();
+        (Arc::new(shared), Senders { version, restrictions, status, end, intake }, view)
     }
 
     /// Notes an obstacle, which explains the timeouts of the calls that it holds up.
@@ -256,13 +264,25 @@ impl Shared {
         peers.chain([self.id.into()]).collect()
     }
 
-    /// Waits until a call has timed out. A snapshot of a large state may take longer than the timeout.
-    pub async fn stalled(&self, is_read: bool, admitted: &OnceLock<Instant>) {
-        let mut waited = Duration::ZERO;
-        while waited.is_zero() || waited < HUNG_IN_SNAPSHOT.get() && self.is_saving.load(Relaxed) {
-            self.progress.stalled(self.timeout, is_read, admitted).await;
-            waited = waited.saturating_add(self.timeout.max(Duration::from_secs(1)));
+    /// Returns the leader, unless the replica has stopped.
+    pub fn leader(&self) -> Option<usize> {
+        self.end.borrow().is_none().then(|| self.view.borrow().leader.map(usize::from))?
+    }
+
+    /// Fails if the replica can no longer store anything.
+    pub fn check_files(&self) -> Result<(), Error> {
+        let Some(file) = self.members.deleted() else { return Ok(()) };
+        let advice = "reads and Replica::backup work until it stops";
+        Err(Error::LostState(format!("{} was deleted while in use ({advice})", file.display())))
+    }
+
+    /// Adds a call to a pack, and waits for its reply.
+    pub async fn call(&self, action: Action) -> Reply {
+        if !action.kind().is_read() {
+            self.check_files()?;
         }
+        let Some(answer) = self.intake.add(action) else { return Err(Box::pin(self.stopped()).await) };
+        answer.await
     }
 
     /// Returns the error of a call that has timed out.
@@ -292,15 +312,6 @@ impl Shared {
         } else {
             "no leader is known; check that a majority of the replicas is running and reachable".to_string()
         })
-    }
-
-    /// Answers a call with the machine's result, which counts as progress for the other calls of its kind.
-    pub fn answer<O>(&self, call: Call<O>, result: Reply<O>) {
-        // Local tasks succeed without a quorum, and must not keep other calls waiting.
-        if !matches!(call.action, Action::Local(_)) {
-            self.progress.note(call.action.is_read());
-        }
-        call.answer(result);
     }
 
     pub async fn stopped(&self) -> Error {

@@ -25,6 +25,7 @@ use crate::runtime::replica::machine::application::Application;
 use crate::runtime::replica::machine::disk::{DiskStateMachine, OnDisk};
 use crate::runtime::replica::machine::journaled::Journaled;
 use crate::runtime::replica::machine::memory::{Checkable, MemoryStateMachine, Ordinary};
+use crate::runtime::replica::packs::timeouts;
 use crate::runtime::replica::shared::call::Input;
 use crate::runtime::replica::shared::{Senders, Shared};
 use crate::runtime::replica::storage::RECORD;
@@ -35,7 +36,6 @@ use crate::runtime::transport::Transport;
 use crate::runtime::transport::tcp::Tcp;
 use crate::runtime::{env, node};
 use serde::{Serialize, de::DeserializeOwned};
-use std::marker::PhantomData;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::{mpsc, watch};
@@ -115,13 +115,10 @@ pub(crate) async fn start<C: Serialize + DeserializeOwned, A: Application>(
         Some(sandbox) => sandbox.start(id, start).await?,
         None => start.await?,
     };
-    Ok(Replica { inputs, shared, command: PhantomData })
+    Ok(Replica::new(inputs, shared))
 }
 
-async fn start_tasks<A: Application>(
-    machine: A,
-    given: Options,
-) -> Result<(Arc<Inputs<A::Output>>, Arc<Shared>), Error> {
+async fn start_tasks<A: Application>(machine: A, given: Options) -> Result<(Arc<Inputs>, Arc<Shared>), Error> {
     let mut tcp = Site::bind(&given.config).await?;
     let dialed = given.contacts().cloned().collect();
     tcp.permit(&given.config.transport, dialed).await.map_err(|error| node::Error::Transport(Arc::new(error)))?;
@@ -138,8 +135,9 @@ async fn start_tasks<A: Application>(
     let (sender, inputs) = mpsc::unbounded_channel();
     let applier = Applier::start(machine, shared.clone(), sender.clone());
     env::spawn(Driver::new(node, shared.clone(), applier, readiness, senders, program).run(inputs));
+    env::spawn(timeouts::run(shared.clone()));
     if !A::IS_ON_DISK {
-        monitor::start(sender.clone(), shared.clone());
+        env::spawn(monitor::run(shared.clone()));
     }
     let (inputs, watched) = (Arc::new(Inputs(sender.clone())), shared.clone());
     shared.members.set_join_handler(Arc::new(join::Server(Arc::downgrade(&inputs), Arc::downgrade(&shared))));

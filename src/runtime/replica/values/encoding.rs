@@ -18,7 +18,7 @@ use std::sync::Arc;
 use std::{fmt, iter};
 
 /// The bytes that a command is assumed to take besides its encoding.
-const OVERHEAD: u64 = 128;
+pub(crate) const OVERHEAD: u64 = 128;
 
 /// In a stream, each part follows its length in four bytes. A part that is too long for those follows these bytes, and
 /// its length in eight. No encoded value begins with the fifth, so a part of exactly `u32::MAX` bytes that Synod 0.1.1

@@ -59,9 +59,12 @@ pub(crate) struct Peers {
     pub connected: ProcessSet,
 }
 
+/// The place of a pack in the driver's queue, and the slot of a call in that pack.
+type CallId = (u64, usize);
+
 pub(crate) struct Prober {
     started: Instant,
-    /// The calls up to this place in the driver's queue have passed.
+    /// The packs up to this place in the driver's queue have passed.
     pub passed: u64,
     /// The number of the current or last round. It starts at random, so that no earlier incarnation's response counts.
     number: u64,
@@ -71,8 +74,8 @@ pub(crate) struct Prober {
 }
 
 struct Round {
-    /// The commands, each with the place of its call.
-    commands: Vec<(u64, Tagged)>,
+    /// The commands, each with its call.
+    commands: Vec<(CallId, Tagged)>,
     last_place: u64,
     responded: ProcessSet,
 }
@@ -86,8 +89,8 @@ impl Prober {
         self.round.is_none()
     }
 
-    /// Starts a round for the calls up to `last_place`, which have these commands.
-    pub fn begin(&mut self, commands: Vec<(u64, Tagged)>, last_place: u64) {
+    /// Starts a round for the packs up to `last_place`, which have these commands.
+    pub fn begin(&mut self, commands: Vec<(CallId, Tagged)>, last_place: u64) {
         invariant!(self.is_idle() && last_place > self.passed, "rounds must cover the queue in order, one at a time");
         self.number = self.number.wrapping_add(1);
         self.round = Some(Round { commands, last_place, responded: ProcessSet::new() });
@@ -119,8 +122,8 @@ impl Prober {
         }
     }
 
-    /// Returns the places of the calls that must be refused, with the reasons.
-    pub fn on_response(&mut self, peer: Id, number: u64, refusals: Vec<(usize, String)>) -> Vec<(u64, String)> {
+    /// Returns the calls that must be refused, with the reasons.
+    pub fn on_response(&mut self, peer: Id, number: u64, refusals: Vec<(usize, String)>) -> Vec<(CallId, String)> {
         self.unanswered.remove(&peer);
         let Some(round) = self.round.as_mut().filter(|_| number == self.number) else { return Vec::new() };
         round.responded.insert(peer);
@@ -137,7 +140,7 @@ mod tests {
     }
 
     fn begin(prober: &mut Prober, place: u64) {
-        prober.begin(vec![(place, Tagged::plain(&[][..].into()))], place);
+        prober.begin(vec![((place, 0), Tagged::plain(&[][..].into()))], place);
     }
 
     /// Returns the recipients of requests.
@@ -160,7 +163,7 @@ mod tests {
         begin(&mut prober, 3);
         assert_eq!(prober.on_response(2.into(), 1, vec![(0, "old".into())]), []);
         assert_eq!((poll(&mut prober, 6, &[2], &[1, 2]), prober.passed), (vec![2], 2));
-        assert_eq!(prober.on_response(2.into(), 3, vec![(0, "new".into()), (9, "".into())]), [(3, "new".into())]);
+        assert_eq!(prober.on_response(2.into(), 3, vec![(0, "new".into()), (9, "".into())]), [((3, 0), "new".into())]);
     }
 
     #[test]

@@ -1,8 +1,10 @@
 //! The state machine beside the locks, which accepts only the writes of current holders.
 
+use crate::runtime::env::simulated::thread;
 use crate::runtime::replica::{Context, MemoryStateMachine};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 /// The token of the last accepted write under each lock.
 #[derive(Default, Serialize, Deserialize)]
@@ -20,7 +22,8 @@ impl MemoryStateMachine for Writes {
     /// The name of a lock, and a token.
     type Command = (String, u64);
     type Output = Verdict;
-    type Query = ();
+    /// The time that the query takes.
+    type Query = Duration;
     type Answer = ();
 
     fn apply_with(&mut self, context: &Context<'_>, (name, token): (String, u64)) -> Verdict {
@@ -33,5 +36,7 @@ impl MemoryStateMachine for Writes {
         }
     }
 
-    fn query(&self, (): ()) {}
+    fn query(&self, duration: Duration) {
+        thread::sleep(duration);
+    }
 }

@@ -29,7 +29,10 @@ impl Target<Holders> {
         self.id = self.pick(&members);
         let name = format!("exercise {}", self.cluster.run.next_number());
         let others = Vec::from_iter(members.iter().copied().filter(|id| *id != self.id));
+        // With tiny limits, a few operations fill the backlog of a machine.
+        let may_be_busy = self.cluster.service.has_data && self.cluster.run.world.tuning.is_production();
         match self.random.below(14) {
+            _ if may_be_busy && self.one_in(2) => self.outlast_busy_machines(&name).await,
             0..4 if members.len() >= 3 => self.lose_holder(&name, &others).await,
             4 if members.len() >= 3 => self.outlive_restarts(&name, &members).await,
             0..7 => self.queue_up(&name, &members).await,
@@ -110,6 +113,26 @@ impl Target<Holders> {
             };
             holder = next;
         }
+    }
+
+    /// A holder keeps its lock, and then passes it on, while all machines are busy with a query.
+    async fn outlast_busy_machines(&mut self, name: &str) {
+        let cluster = self.cluster.clone();
+        let _quiet = cluster.quiet().await;
+        let Some(holder) = self.acquire(name, LEASE, ELECTION).await else { return };
+        self.note("keep all machines busy, with a lock on");
+        for data in cluster.serving().into_iter().filter_map(|(_, handle)| handle.data) {
+            cluster.start_client(async move { drop(data.read_stale(3 * LEASE).await) });
+        }
+        holder.keep_until(Instant::now() + 2 * LEASE).await;
+        if !holder.is_held() {
+            return cluster.run.fail("a healthy holder has lost its lock: behind a query".into());
+        }
+        holder.release().await;
+        if self.acquire(name, LEASE, COMMITS).await.is_none() {
+            cluster.run.fail("a released lock does not pass on: behind a query".into());
+        }
+        sleep(LEASE).await;
     }
 
     /// A replica that has caught up must know the holder, although no later command follows.

@@ -5,7 +5,8 @@ use crate::runtime::env::invariant;
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::machine::application::{Application, Effect, Invocation};
 use crate::runtime::replica::machine::locks::standalone;
-use crate::runtime::replica::shared::call::{Action, Call, Reply};
+use crate::runtime::replica::packs::pack::Call;
+use crate::runtime::replica::shared::call::{Input, LocksAt, Reply};
 use crate::runtime::replica::values::encoding::Blob;
 use crate::runtime::replica::values::envelope::{Envelope, Request};
 use crate::runtime::replica::values::tag::Tag;
@@ -45,9 +46,6 @@ impl<A: Application> Thread<A> {
                 _ => self.follow_runtime(),
             }
         }
-        if matches!(effect, Effect::Lock) || self.shared.declared.has_only_locks {
-            self.publish_locks();
-        }
         match effect {
             Effect::Applied(_) => self.shared.subscribers.publish(position, index, &current),
             _ => self.shared.subscribers.pass(position),
@@ -73,15 +71,15 @@ impl<A: Application> Thread<A> {
         }
     }
 
-    /// Must be called whenever the locks may have changed, and before a call is answered.
-    pub(super) fn publish_locks(&self) {
+    pub(super) fn report_locks(&self) {
         if let Some(runtime) = self.machine.runtime() {
-            self.shared.locks.publish(standalone::in_effect(&runtime.locks, self.machine.state()));
+            let table = standalone::in_effect(&runtime.locks, self.machine.state());
+            self.mailbox.send(Input::Locks(Box::new(LocksAt { position: self.applied, time: runtime.time, table })));
         }
     }
 
     /// Answers the call for the command that was just applied, and keeps the output of a session.
-    pub(super) fn answer(&mut self, effect: Effect<A::Output>, session: u64, call: Option<Call<A::Output>>) {
+    pub(super) fn answer(&mut self, effect: Effect<A::Output>, session: u64, call: Option<Call>) {
         match (effect, call) {
             (Effect::Applied(output), None) if session > 0 => self.outputs.keep(session, self.applied, Some(output)),
             (_, None) => self.answers.send_if_due(),
@@ -110,12 +108,9 @@ impl<A: Application> Thread<A> {
     }
 
     /// Answers a proposal whose command was applied earlier: as an earlier attempt, or within a state transfer.
-    pub(super) fn answer_retry(&mut self, index: u64, call: Call<A::Output>) {
+    pub(super) fn answer_retry(&mut self, index: u64, call: Call) {
         invariant!(index <= self.applied, "command {index} must be applied before it is answered");
-        let output = match call.action {
-            Action::ProposeOnce { session, .. } if !call.reply.is_closed() => self.outputs.get(session, index),
-            _ => None,
-        };
+        let output = call.session().and_then(|session| self.outputs.get(session, index));
         self.answers.add(call, Ok((self.machine.numbering().index(index), output)));
     }
 }

@@ -3,6 +3,7 @@
 use super::Thread;
 use crate::runtime::env::invariant;
 use crate::runtime::replica::machine::application::Application;
+use crate::runtime::replica::machine::locks::{standalone, table::Table};
 use std::sync::atomic::Ordering::Relaxed;
 
 impl<A: Application> Thread<A> {
@@ -27,6 +28,16 @@ impl<A: Application> Thread<A> {
         if let Some(journal) = self.machine.journal() {
             invariant!(journal.index == applied, "the journal is at {}, and must be at {applied}", journal.index);
             journal.check_invariants();
+        }
+    }
+
+    /// Compares the machine's locks with those that the driver has had after the command at `position`.
+    pub(super) fn check_locks(&self, position: u64, expected: Option<&Table>) {
+        if let Some((runtime, expected)) = self.machine.runtime().zip(expected) {
+            invariant!(
+                self.applied > position || standalone::in_effect(&runtime.locks, self.machine.state()) == *expected,
+                "the driver and the machine must have the same locks after command {position}"
+            );
         }
     }
 

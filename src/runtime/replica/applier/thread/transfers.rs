@@ -217,7 +217,6 @@ impl<A: Application> Thread<A> {
         );
         self.advance_to(index);
         self.follow_runtime();
-        self.publish_locks();
         self.shared.subscribers.skip_to(index);
         self.auditor.reset();
         Milestone::SnapshotRestored.reach();

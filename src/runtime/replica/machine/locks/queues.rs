@@ -4,6 +4,7 @@ use crate::runtime::env::invariant;
 use crate::runtime::replica::values::lock::{Claim, Command};
 use crate::service::key_value::Key;
 use crate::service::key_value::keyspace::{Leases, Term};
+use imbl::ordset::DiffItem;
 use imbl::{OrdMap, OrdSet};
 use serde::{Deserialize, Serialize};
 
@@ -46,6 +47,11 @@ impl Queues {
     /// Returns all leases, by name and then in the order of their queue.
     pub fn in_order(&self) -> impl Iterator<Item = u64> {
         self.order.iter().map(|(_, lease)| *lease)
+    }
+
+    /// Returns the name of each lease that was added or has ended since `former`.
+    pub fn names_changed_since<'q>(&'q self, former: &'q Queues) -> impl Iterator<Item = &'q Key> {
+        former.order.diff(&self.order).map(|(DiffItem::Add((name, _)) | DiffItem::Remove((name, _)))| name)
     }
 
     /// Applies a command. If that creates a lease, it gets this token.

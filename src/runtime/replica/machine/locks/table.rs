@@ -3,6 +3,8 @@
 use super::queues::Queues;
 use super::tokens::Tokens;
 use crate::runtime::replica::values::lock::{Age, Change, Claim, Command, Operation};
+use crate::service::key_value::Key;
+use imbl::ordset::DiffItem;
 use imbl::{OrdMap, OrdSet};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -55,6 +57,17 @@ impl Table {
     pub fn age(&self, lease: u64) -> Duration {
         let age = self.ages.get(&lease).filter(|age| self.is_since_last_renewal(age));
         Duration::from_millis(age.map_or(0, |age| age.millis))
+    }
+
+    /// Returns the names whose queues have other leases than in `former`, or a holder that was revoked since. A name
+    /// may be repeated. The time depends only on the difference, if this table was derived from that one.
+    pub fn names_changed_since<'t>(&'t self, former: &'t Table) -> impl Iterator<Item = &'t Key> {
+        let revoked = former.revoked.diff(&self.revoked).filter_map(|change| match change {
+            DiffItem::Add(lease) => self.queues.claim(*lease).map(|claim| &claim.name),
+            // The lease has ended, which also changes its queue.
+            DiffItem::Remove(_) => None,
+        });
+        self.queues.names_changed_since(&former.queues).chain(revoked)
     }
 
     /// Applies the operation at this index of the log. The date affects only the tokens, and never an expiry.

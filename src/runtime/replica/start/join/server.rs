@@ -10,11 +10,10 @@ use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::members::reuse::Reuse;
 use crate::runtime::replica::members::roster::{Join, Role};
 use crate::runtime::replica::shared::Shared;
-use crate::runtime::replica::shared::call::{Action, Task};
+use crate::runtime::replica::shared::call::Action;
 use crate::runtime::transport::counters::Refusal;
 use crate::runtime::transport::tcp::{JoinHandler, PeerRegistry};
 use std::fmt;
-use std::marker::PhantomData;
 use std::sync::Weak;
 use std::time::Duration;
 use tokio::time::timeout;
@@ -27,15 +26,15 @@ const TIMEOUT: Tunable<Duration> =
 const UNUSED_FIRST: Tunable<usize> = Tunable::new("IDs before reuse", ProcessSet::LIMIT, 1..=6);
 
 /// A handle that does not keep the replica running.
-pub(crate) struct Server<O>(pub Weak<Inputs<O>>, pub Weak<Shared>);
+pub(crate) struct Server(pub Weak<Inputs>, pub Weak<Shared>);
 
-impl<O: Send + 'static> JoinHandler for Server<O> {
+impl JoinHandler for Server {
     fn respond(&self, request: Vec<u8>) -> BoxFuture<Vec<u8>> {
         let parts = self.0.upgrade().zip(self.1.upgrade());
         let response = async move {
             let (inputs, shared) = parts.ok_or("the replica is stopping")?;
             let request = serde_json::from_slice(&request).map_err(|error| format!("invalid request: {error}"))?;
-            let replica = Replica { inputs, shared, command: PhantomData };
+            let replica = Replica::new(inputs, shared);
             let response = timeout(TIMEOUT.get(), serve(&replica, request)).await;
             response.unwrap_or_else(|_| Err(replica.shared.unavailable())).map_err(|error| error.to_string())
         };
@@ -43,12 +42,12 @@ impl<O: Send + 'static> JoinHandler for Server<O> {
     }
 }
 
-async fn serve<O>(replica: &Replica<(), O>, request: Request) -> Result<Membership, Error> {
+async fn serve(replica: &Replica<(), ()>, request: Request) -> Result<Membership, Error> {
     let shared = &replica.shared;
     if !shared.members.is_admitted() {
         return Err(shared.unavailable());
     }
-    replica.call(Action::Read(Task::Query(Box::new(|_| ())))).await?;
+    replica.barrier().await?;
     let mut description = None;
     match request {
         Request::Read => {}
@@ -62,7 +61,7 @@ async fn serve<O>(replica: &Replica<(), O>, request: Request) -> Result<Membersh
             match command_for(shared, join) {
                 Ok(command) => {
                     Milestone::JoinRequested.reach();
-                    replica.call(Action::Propose(command)).await?;
+                    replica.call(Action::Change(command)).await?;
                     Milestone::JoinCommitted.reach();
                 }
                 Err(Error::Invalid(reason)) => {
@@ -99,7 +98,7 @@ fn command_for(shared: &Shared, join: Join) -> Result<Command, Error> {
     }
 }
 
-fn objection<O>(replica: &Replica<(), O>, join: &Join) -> Option<String> {
+fn objection(replica: &Replica<(), ()>, join: &Join) -> Option<String> {
     let shared = &replica.shared;
     let reachable = shared.reachable();
     if join.replaces != membership(shared).id_at(&join.address) {
@@ -139,7 +138,7 @@ fn membership(shared: &Shared) -> Membership {
     }
 }
 
-impl<O> fmt::Debug for Server<O> {
+impl fmt::Debug for Server {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Server")
     }
