@@ -55,7 +55,7 @@ pub(super) struct Auditor {
 impl Auditor {
     pub fn new(shared: Arc<Shared>) -> Self {
         let mut auditor = Auditor {
-            is_enabled: shared.compares_states,
+            is_enabled: shared.settings.compares_states,
             shared,
             latest: BTreeMap::new(),
             rounds: BTreeMap::new(),
@@ -70,7 +70,7 @@ impl Auditor {
 
     /// Withdraws the digests of a state that has been replaced.
     pub fn reset(&mut self) {
-        *lock(&self.shared.comparison) = Comparison::default();
+        *lock(&self.shared.machine.comparison) = Comparison::default();
         if self.is_enabled {
             self.publish((env::random() as u32, None));
         }
@@ -98,8 +98,8 @@ impl Auditor {
         if !self.is_enabled {
             return Ok(None);
         }
-        let view = self.shared.view.borrow().clone();
-        for (peer, publication) in Comparison::published(&self.shared.fingerprints, view.configuration) {
+        let view = self.shared.log.view.borrow().clone();
+        for (peer, publication) in Comparison::published(&self.shared.machine.fingerprints, view.configuration) {
             self.insert(peer, publication);
         }
         self.report(view.configuration);
@@ -117,7 +117,7 @@ impl Auditor {
     }
 
     fn publish(&mut self, publication: Publication) {
-        Comparison::publish(&self.shared.fingerprints, &publication);
+        Comparison::publish(&self.shared.machine.fingerprints, &publication);
         self.insert(self.shared.id, publication);
     }
 
@@ -135,7 +135,7 @@ impl Auditor {
 
     fn report(&self, configuration: Configuration) {
         let id = self.shared.id;
-        let mut comparison = lock(&self.shared.comparison);
+        let mut comparison = lock(&self.shared.machine.comparison);
         for peer in configuration.members().iter().map(usize::from).filter(|peer| *peer != id) {
             let mut pairs = self.rounds.values().rev().filter_map(|samples| samples.get(&id).zip(samples.get(&peer)));
             let Some((own, other)) = pairs.find(|(own, other)| own.format == other.format) else { continue };

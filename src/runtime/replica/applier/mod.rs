@@ -55,8 +55,8 @@ pub(crate) struct Applier {
 impl Applier {
     pub fn start<A: Application>(machine: A, shared: Arc<Shared>, driver: UnboundedSender<Input>) -> Self {
         let ((work, inbox), (end, ended)) = (env::thread::channel(), oneshot::channel());
-        let (applied, report) = (shared.applied.load(Relaxed), driver.clone());
-        shared.subscribers.skip_to(applied);
+        let (applied, report) = (shared.machine.applied.load(Relaxed), driver.clone());
+        shared.machine.subscribers.skip_to(applied);
         let mailbox = Mailbox::new(inbox, driver.clone(), shared.clone());
         let answers = Answers::new();
         let spawn = if A::has_deep_stack() { env::thread::spawn_deep } else { env::thread::spawn };
@@ -92,7 +92,7 @@ impl Applier {
         self.release();
         let is_urgent = committed.is_awaited();
         self.held = Some((committed, bytes));
-        if is_urgent || bytes > self.shared.limits.batch() / 8 || self.shared.subscribers.any() {
+        if is_urgent || bytes > self.shared.settings.limits.batch() / 8 || self.shared.machine.subscribers.any() {
             self.release();
         }
     }
@@ -129,14 +129,14 @@ impl Applier {
 
     /// Returns whether the machine has applied none of its pending commands for a while, or cannot store any.
     pub fn is_hung(&mut self) -> bool {
-        let applied = self.shared.applied.load(Relaxed);
-        let was_saving = std::mem::replace(&mut self.is_saving, self.shared.is_saving.load(Relaxed));
+        let applied = self.shared.machine.applied.load(Relaxed);
+        let was_saving = std::mem::replace(&mut self.is_saving, self.shared.machine.is_saving.load(Relaxed));
         if applied >= self.committed || applied != self.progress.0 || was_saving && !self.is_saving {
             self.progress = (applied, Instant::now());
         }
         let limit = if self.is_saving { HUNG_IN_SNAPSHOT.get() } else { HUNG.get() };
         // The node's log is written in place, so it may still work on a full disk.
-        self.progress.1.elapsed() > limit || self.shared.is_out_of_space.load(Relaxed)
+        self.progress.1.elapsed() > limit || self.shared.machine.is_out_of_space.load(Relaxed)
     }
 
     /// Finishes the work that was handed over, and closes the machine.

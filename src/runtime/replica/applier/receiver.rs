@@ -110,7 +110,7 @@ impl Receiver {
     }
 
     fn is_deposed(&self, mailbox: &Mailbox) -> bool {
-        self.limit.is_none() && mailbox.shared.view.borrow().leader.is_some_and(|leader| leader != self.peer)
+        self.limit.is_none() && mailbox.shared.log.view.borrow().leader.is_some_and(|leader| leader != self.peer)
     }
 
     fn current_incarnation(&self, mailbox: &Mailbox) -> Option<u64> {

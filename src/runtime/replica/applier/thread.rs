@@ -77,9 +77,9 @@ pub(super) struct Thread<A: Application> {
 impl<A: Application> Thread<A> {
     pub fn new(mut machine: A, mailbox: Mailbox, answers: Answers) -> Self {
         let shared = mailbox.shared.clone();
-        let applied = shared.applied.load(Relaxed);
+        let applied = shared.machine.applied.load(Relaxed);
         if let Some(journal) = machine.journal_mut() {
-            journal.last_snapshot = shared.last_snapshot.clone();
+            journal.last_snapshot = shared.machine.last_snapshot.clone();
         }
         Thread {
             senders: BTreeMap::new(),
@@ -92,7 +92,7 @@ impl<A: Application> Thread<A> {
             progress: (applied, Instant::now()),
             full_since: None,
             next_attempt: None,
-            upgrade: upgrade::Progress::new(shared.participant),
+            upgrade: upgrade::Progress::new(shared.settings.participant),
             auditor: Auditor::new(shared.clone()),
             recorder: digests::Recorder::new(),
             next_poll: Instant::now(),
@@ -105,14 +105,15 @@ impl<A: Application> Thread<A> {
 
     /// Runs until the driver disconnects, or the machine fails.
     pub fn run(mut self) -> Result<(), Error> {
-        spool::remove_leftovers(&self.shared.directory);
+        spool::remove_leftovers(&self.shared.settings.directory);
         self.follow_runtime();
         self.repair()?;
         self.recall_unsavable();
         loop {
-            let version = self.machine.journal().map_or(self.shared.upgrades.version(), |journal| journal.version);
-            self.shared.journal_version.store(version, Relaxed);
-            self.shared.is_replacing.store(false, Relaxed);
+            let version =
+                self.machine.journal().map_or(self.shared.settings.upgrades.version(), |journal| journal.version);
+            self.shared.machine.journal_version.store(version, Relaxed);
+            self.shared.machine.is_replacing.store(false, Relaxed);
             let timeout =
                 if self.is_upgrading() || self.is_rewriting() || self.awaits_state() { POLL.get() } else { IDLE.get() };
             match self.mailbox.deferred.pop_front().map_or_else(|| self.mailbox.receive(timeout), Ok) {
@@ -220,7 +221,7 @@ impl<A: Application> Thread<A> {
         self.check_locks(last, locks.as_deref());
         drop(rooms);
         if !reads.is_empty() {
-            self.shared.has_been_current.store(true, Relaxed);
+            self.shared.machine.has_been_current.store(true, Relaxed);
         }
         reads.into_iter().try_for_each(|pack| self.perform_all(pack)).map_err(Error::machine)
     }
@@ -315,9 +316,9 @@ impl<A: Application> Thread<A> {
         if let Some(journal) = self.machine.journal_mut() {
             journal.refuses_long_parts = !self.shared.members.has_long_parts();
         }
-        self.shared.is_saving.store(!A::IS_ON_DISK, Relaxed);
+        self.shared.machine.is_saving.store(!A::IS_ON_DISK, Relaxed);
         let result = method(&mut self.machine);
-        self.shared.is_saving.store(false, Relaxed);
+        self.shared.machine.is_saving.store(false, Relaxed);
         result
     }
 
@@ -335,12 +336,12 @@ impl<A: Application> Thread<A> {
 
     fn advance_to(&mut self, index: u64) {
         self.applied = index;
-        self.shared.applied.store(index, Relaxed);
+        self.shared.machine.applied.store(index, Relaxed);
     }
 
     /// The engine keeps the unflushed commands, and needs room for further ones during the flush.
     fn is_flush_due(&self) -> bool {
-        let limit = self.shared.limits.in_flight() / 4;
+        let limit = self.shared.settings.limits.in_flight() / 4;
         match self.machine.journal() {
             // The time of its flush depends only on the bytes, and short commands weigh much more than those.
             Some(journal) => journal.pending_bytes() >= limit || self.unflushed >= 2 * limit,
@@ -357,15 +358,15 @@ impl<A: Application> Thread<A> {
             Err(error) if is_harmless(&error) => {
                 self.shared.note(error.to_string());
                 // A state that cannot be encoded is the same on all replicas, so another leader would not help.
-                self.shared.is_out_of_space.store(error.is::<NoSpace>() && self.full_since.is_some(), Relaxed);
+                self.shared.machine.is_out_of_space.store(error.is::<NoSpace>() && self.full_since.is_some(), Relaxed);
                 self.full_since = Some(Instant::now());
             }
             flushed => {
                 flushed?;
                 (self.unflushed, self.full_since) = (0, None);
-                self.shared.is_out_of_space.store(false, Relaxed);
+                self.shared.machine.is_out_of_space.store(false, Relaxed);
                 self.check_durable();
-                self.shared.stored.store(self.applied, Relaxed);
+                self.shared.machine.stored.store(self.applied, Relaxed);
                 self.mailbox.send(Input::Stored(self.applied));
             }
         }

@@ -29,10 +29,10 @@ impl<C, O> Replica<C, O> {
         let failed = |error: &dyn fmt::Display| Error::Invalid(format!("cannot write {}: {error}", file.display()));
         let export = Arc::new(Export::default());
         let (index, _) = self.call(Action::Read(Task::Export(export.clone()))).await?;
-        let (version, types) = self.shared.formats.last_key_value().expect("a program has a format");
-        let (id, log_index) = (env::random(), lock(&self.shared.figures).last_log_index);
+        let (version, types) = self.shared.settings.formats.last_key_value().expect("a program has a format");
+        let (id, log_index) = (env::random(), lock(&self.shared.log.figures).last_log_index);
         let time = export.time.load(Relaxed);
-        let numbering = lock(&self.shared.numbering).clone();
+        let numbering = lock(&self.shared.machine.numbering).clone();
         let position = numbering.position(index);
         let provenance =
             Provenance { id, log_index, types: types.clone(), time: (time > 0).then_some(time), numbering };

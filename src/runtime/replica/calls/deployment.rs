@@ -32,10 +32,10 @@ impl<C, O> Replica<C, O> {
         let shared = &self.shared;
         self.barrier().await?;
         shared.check_files()?;
-        if shared.is_out_of_space.load(Relaxed) {
+        if shared.machine.is_out_of_space.load(Relaxed) {
             return Err(Error::Unavailable("the state machine has no room on the disk".into()));
         }
-        if let Some(failure) = shared.last_snapshot.failure() {
+        if let Some(failure) = shared.machine.last_snapshot.failure() {
             return Err(Error::store(failure));
         }
         // The read has brought the roster up to date, but the leader may still be promoting this replica.
@@ -46,8 +46,8 @@ impl<C, O> Replica<C, O> {
                 && !configuration.is_joint()
                 && roster.voters().contains(own) == configuration.voters().contains(own)
         };
-        let mut view = shared.view.clone();
-        match timeout(shared.timeout, async { view.wait_for(has_role).await.is_ok() }).await {
+        let mut view = shared.log.view.clone();
+        match timeout(shared.settings.timeout, async { view.wait_for(has_role).await.is_ok() }).await {
             Ok(true) => Ok(()),
             Ok(false) => Err(self.stopped().await),
             Err(_) => Err(Error::Unavailable("the change of this replica's membership is not complete".into())),
@@ -71,7 +71,7 @@ impl<C, O> Replica<C, O> {
         let shared = &self.shared;
         // A replica that has just started has yet to meet the members.
         self.barrier().await?;
-        if *shared.version.borrow() >= version {
+        if *shared.driver.version.borrow() >= version {
             return Ok(());
         }
         if let Some(reason) = self.objection_to_version(version) {
@@ -81,9 +81,11 @@ impl<C, O> Replica<C, O> {
             Ok(_) | Err(Error::OutputLost) => {}
             Err(error) => return Err(error),
         }
-        let mut in_effect = shared.version.clone();
+        let mut in_effect = shared.driver.version.clone();
         let cause =
-            match timeout(shared.timeout, async { in_effect.wait_for(|now| *now >= version).await.is_ok() }).await {
+            match timeout(shared.settings.timeout, async { in_effect.wait_for(|now| *now >= version).await.is_ok() })
+                .await
+            {
                 Ok(true) => return Ok(()),
                 Ok(false) => self.stopped().await,
                 Err(_) => Error::Unavailable(format!("version {version} takes effect once all members are running it")),
@@ -93,7 +95,7 @@ impl<C, O> Replica<C, O> {
 
     fn objection_to_version(&self, version: u32) -> Option<String> {
         let members = &self.shared.members;
-        let own = self.shared.upgrades.version();
+        let own = self.shared.settings.upgrades.version();
         let programs = members.of_peers::<Program>(PROGRAM);
         let mut others = members.ids();
         others.retain(|id| *id != self.shared.id && programs.get(id).is_none_or(|it| it.version() != version));

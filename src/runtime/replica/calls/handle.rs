@@ -151,7 +151,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// stream skips commands and yields [`Lagged`](super::Lagged), like tokio's broadcast channel. After a restart, a
     /// replica applies recent commands again, with the same indices.
     pub fn applied(&self) -> Applied<C> {
-        self.shared.subscribers.subscribe()
+        self.shared.machine.subscribers.subscribe()
     }
 }
 
@@ -174,7 +174,7 @@ impl<C, O> Replica<C, O> {
     /// Returns a channel with the replica's status. It is updated when the leader or the members change, and otherwise
     /// every 100 ms.
     pub fn status(&self) -> watch::Receiver<Status> {
-        self.shared.status.clone()
+        self.shared.driver.status.clone()
     }
 
     /// Stores this replica's state now, so that a restart replays no earlier command, and returns the index of the last
@@ -203,7 +203,7 @@ impl<C, O> Replica<C, O> {
     ///
     /// If the future is dropped, the transfer may still happen.
     pub async fn transfer_leadership(&self, id: usize) -> Result<(), Error> {
-        if self.shared.engine == Engine::MultiPaxos {
+        if self.shared.settings.engine == Engine::MultiPaxos {
             return Err(Error::Invalid("Multi-Paxos does not support leadership transfer; use Raft".into()));
         }
         if id >= ProcessSet::LIMIT {
@@ -215,7 +215,7 @@ impl<C, O> Replica<C, O> {
             biased;
             Ok(result) = answer => result,
             reason = self.stopped() => Err(reason),
-            () = sleep(self.shared.timeout) => Err(self.shared.unavailable()),
+            () = sleep(self.shared.settings.timeout) => Err(self.shared.unavailable()),
         }
     }
 

@@ -45,7 +45,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
         let key = self.check_key(key.as_ref())?;
         let command = self.encode(command)?;
         let command = self.tag(command, 0).await?;
-        let retention_millis = self.shared.retention.millis();
+        let retention_millis = self.shared.settings.retention.millis();
         let mut is_submitted = false;
         loop {
             // Even without room the request goes through the log: the key may be known, and it frees expired ones.
@@ -66,7 +66,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     }
 
     fn check_key(&self, key: &[u8]) -> Result<Blob, Error> {
-        match self.shared.declared.retries {
+        match self.shared.settings.declared.retries {
             Retries::Keys => {}
             Retries::Sessions => {
                 return Err(Error::Invalid("a machine on disk has no keys; retry with propose_once instead".into()));

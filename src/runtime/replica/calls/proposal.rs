@@ -26,23 +26,23 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     pub(crate) async fn tag(&self, command: Blob, session: u64) -> Result<Tagged, Error> {
         let shared = &self.shared;
         // A new replica learns from its peers what the version in effect can read. A read waits until it has met them.
-        if shared.awaits_state.load(Relaxed) || !shared.members.is_admitted() {
+        if shared.machine.awaits_state.load(Relaxed) || !shared.members.is_admitted() {
             Box::pin(self.barrier()).await?;
         }
-        if !shared.restrictions.borrow().variants.is_empty() {
+        if !shared.driver.restrictions.borrow().variants.is_empty() {
             Box::pin(self.wait_for_variants(&command)).await?;
         }
         // It has also learned the cluster's encoding only now. In CBOR, a large command may be postcard.
         let encoding = if shared.members.wants_cbor() { Encoding::of(command.bytes()) } else { Encoding::Postcard };
         loop {
-            let version = *shared.version.borrow();
+            let version = *shared.driver.version.borrow();
             let tag = Tag::new(version, encoding);
             let converted = self.downgrade(tag, command.clone());
             if let Some(bytes) = converted.map_err(|error| Error::Invalid(error.to_string()))? {
                 return Ok(Tagged { bytes, tag, session });
             }
-            let upgraded = async { shared.version.clone().wait_for(|now| *now > version).await.is_ok() };
-            match timeout(shared.timeout, upgraded).await {
+            let upgraded = async { shared.driver.version.clone().wait_for(|now| *now > version).await.is_ok() };
+            match timeout(shared.settings.timeout, upgraded).await {
                 Ok(true) => {}
                 Ok(false) => return Err(shared.stopped().await),
                 Err(_) => return Err(needs_next_version("the command", version)),
@@ -53,32 +53,36 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// Returns `None` if the version of the tag cannot express the command.
     fn downgrade(&self, tag: Tag, command: Blob) -> Result<Option<Blob>, MachineError> {
         let shared = &self.shared;
-        let own = shared.upgrades.version();
+        let own = shared.settings.upgrades.version();
         if tag.version == own {
-            return shared.upgrades.downgrade(tag, command);
+            return shared.settings.upgrades.downgrade(tag, command);
         }
-        let restrictions = shared.restrictions.borrow();
-        let Some(old) = &restrictions.old_command else { return shared.upgrades.downgrade(tag, command) };
-        let reduced = (self.command_type().without_new_fields)(command.bytes(), &shared.formats[&own].command, old)?;
-        reduced.map_or(Ok(None), |bytes| shared.upgrades.downgrade(tag, bytes[..].into()))
+        let restrictions = shared.driver.restrictions.borrow();
+        let Some(old) = &restrictions.old_command else { return shared.settings.upgrades.downgrade(tag, command) };
+        let reduced =
+            (self.command_type().without_new_fields)(command.bytes(), &shared.settings.formats[&own].command, old)?;
+        reduced.map_or(Ok(None), |bytes| shared.settings.upgrades.downgrade(tag, bytes[..].into()))
     }
 
     fn command_type(&self) -> CommandType {
-        self.shared.upgrades.command_type.expect("opening the replica has set it")
+        self.shared.settings.upgrades.command_type.expect("opening the replica has set it")
     }
 
     async fn wait_for_variants(&self, command: &Blob) -> Result<(), Error> {
-        let mut restrictions = self.shared.restrictions.clone();
+        let mut restrictions = self.shared.driver.restrictions.clone();
         loop {
             let added = restrictions.borrow_and_update().variants.clone();
             let found = (self.command_type().new_variant)(command.bytes(), &added);
             let found = found.map_err(|error| Error::Invalid(error.to_string()))?;
             let Some(Variant { name, key }) = found else { return Ok(()) };
-            match timeout(self.shared.timeout, restrictions.changed()).await {
+            match timeout(self.shared.settings.timeout, restrictions.changed()).await {
                 Ok(Ok(())) => {}
                 Ok(Err(_)) => return Err(self.stopped().await),
                 Err(_) if restrictions.borrow().of_next_version.contains(&key) => {
-                    return Err(needs_next_version(&format!("the variant `{name}`"), *self.shared.version.borrow()));
+                    return Err(needs_next_version(
+                        &format!("the variant `{name}`"),
+                        *self.shared.driver.version.borrow(),
+                    ));
                 }
                 Err(_) => {
                     return Err(Error::Unavailable(format!(

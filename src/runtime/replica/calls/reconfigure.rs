@@ -22,7 +22,7 @@ const RECONNECTION: Tunable<Duration> =
 impl<C, O> Replica<C, O> {
     /// Returns the members of the last committed configuration that this replica knows.
     pub fn members(&self) -> Vec<Member> {
-        let View { configuration, roster, .. } = self.shared.view.borrow().clone();
+        let View { configuration, roster, .. } = self.shared.log.view.borrow().clone();
         let (known, addresses, leaving) = self.shared.members.list();
         let addresses = if known < roster.version { roster.addresses().applied_to(&addresses) } else { addresses };
         let address = |id| addresses.get(id).filter(|address: &&String| !address.is_empty()).or(leaving.get(&id));
@@ -99,7 +99,7 @@ impl<C, O> Replica<C, O> {
         if let Some(address) = role.address() {
             self.permit(address).await?;
         }
-        let generation = self.shared.view.borrow().generations.of(id);
+        let generation = self.shared.log.view.borrow().generations.of(id);
         let command = match generation {
             0 => Command::Member(id, role.clone()),
             _ => Command::Reuse(Box::new(Reuse::Change { id, generation, role: role.clone() })),
@@ -108,12 +108,12 @@ impl<C, O> Replica<C, O> {
             Ok(_) | Err(Error::OutputLost) => {}
             Err(error) => return Err(error),
         }
-        let mut view = self.shared.view.clone();
+        let mut view = self.shared.log.view.clone();
         let is_done = |view: &View| match view.generations.of(id) == generation {
             true => !view.configuration.is_joint() && role.is_in(view.configuration, id.into()),
             false => role == Role::Removed,
         };
-        let cause = match timeout(self.shared.timeout, async { view.wait_for(is_done).await.is_ok() }).await {
+        let cause = match timeout(self.shared.settings.timeout, async { view.wait_for(is_done).await.is_ok() }).await {
             Ok(true) => return Ok(()),
             Ok(false) => self.stopped().await,
             Err(_) => Error::Unavailable(format!(
@@ -127,22 +127,27 @@ impl<C, O> Replica<C, O> {
     /// Refuses an address that this replica may not dial, because it could not start again with such a member.
     pub(crate) async fn permit(&self, address: &str) -> Result<(), Error> {
         // A simulated network counts as loopback, also for a caller that is outside the replica's simulated process.
-        if self.shared.process.is_some() {
+        if self.shared.settings.process.is_some() {
             return Ok(());
         }
-        self.shared.transport.permit(&[address.into()]).await.map_err(|error| Error::Invalid(error.to_string()))
+        self.shared
+            .settings
+            .transport
+            .permit(&[address.into()])
+            .await
+            .map_err(|error| Error::Invalid(error.to_string()))
     }
 
     /// Fails if the cluster has a reachable majority, and would have none without the vote of replica `id`.
     async fn check_majority_without(&self, id: usize) -> Result<(), Error> {
-        let deadline = Instant::now() + self.shared.timeout.min(RECONNECTION.get());
+        let deadline = Instant::now() + self.shared.settings.timeout.min(RECONNECTION.get());
         loop {
-            let View { configuration, roster, .. } = self.shared.view.borrow().clone();
+            let View { configuration, roster, .. } = self.shared.log.view.borrow().clone();
             let (voters, reachable) = (configuration.voters(), self.shared.reachable());
             let others: ProcessSet = voters.iter().filter(|voter| usize::from(*voter) != id).collect();
             let remaining = others.intersection(roster.voters());
             // These calls change no vote, or fail for another reason.
-            let is_moot = others == voters || remaining.is_empty() || self.shared.engine == Engine::MultiPaxos;
+            let is_moot = others == voters || remaining.is_empty() || self.shared.settings.engine == Engine::MultiPaxos;
             if is_moot || has_majority(remaining, reachable) || !configuration.is_quorum(reachable) {
                 return Ok(());
             }
@@ -158,7 +163,7 @@ impl<C, O> Replica<C, O> {
     }
 
     pub(crate) fn objection(&self, id: usize, role: &Role) -> Option<String> {
-        if self.shared.engine == Engine::MultiPaxos {
+        if self.shared.settings.engine == Engine::MultiPaxos {
             return Some(FIXED_MEMBERS.to_string());
         }
         if id > ProcessSet::LIMIT && *role == Role::Removed {

@@ -116,7 +116,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     }
 
     fn check_sessions(&self) -> Result<(), Error> {
-        if self.shared.declared.retries == Retries::Sessions {
+        if self.shared.settings.declared.retries == Retries::Sessions {
             return Ok(());
         }
         Err(Error::Invalid("only a machine on disk has sessions; retry with propose_with_key instead".into()))

@@ -112,7 +112,7 @@ impl Driver {
             Answer::Applied { output: Output::Index(index), .. } => {
                 let is_own_command = |_, action: &mut Action| match action {
                     Action::ProposeOnce { command, is_unordered, .. } => {
-                        !last.differs(index, &command.command, *is_unordered, &self.shared.upgrades)
+                        !last.differs(index, &command.command, *is_unordered, &self.shared.settings.upgrades)
                     }
                     _ => true,
                 };
@@ -153,7 +153,7 @@ impl Driver {
         match *answer {
             Answer::Answered { output: Output::Index(index), .. } if index >= applied => {
                 self.unverified = None;
-                self.shared.is_cluster_empty.store(index == 0, Relaxed);
+                self.shared.driver.is_cluster_empty.store(index == 0, Relaxed);
             }
             Answer::Answered { output: Output::Index(index), .. } => {
                 let evidence =

@@ -35,16 +35,16 @@ impl Deployment {
     /// Returns whether calls must wait. It is called only while a leader is known.
     pub fn holds_calls(&mut self, shared: &Shared) -> bool {
         let mut is_early = || Instant::now() < *self.grace_end.get_or_insert(Instant::now() + GRACE.get());
-        let is_imminent =
-            shared.is_deployed.load(Relaxed) || shared.journal_version.load(Relaxed) < self.program.common_version;
-        let lacks_state = shared.is_replacing.load(Relaxed) || shared.awaits_state.load(Relaxed);
+        let is_imminent = shared.driver.is_deployed.load(Relaxed)
+            || shared.machine.journal_version.load(Relaxed) < self.program.common_version;
+        let lacks_state = shared.machine.is_replacing.load(Relaxed) || shared.machine.awaits_state.load(Relaxed);
         self.is_withdrawing || lacks_state || is_imminent && WAIT_FOR_ACTIVATION.is_on() && is_early()
     }
 
     /// Returns `None` if no member has another build.
     pub fn peers_to_probe(&self, shared: &Shared) -> Option<Peers> {
         (!self.program.other_builds.is_empty()).then(|| Peers {
-            configuration: shared.view.borrow().configuration,
+            configuration: shared.log.view.borrow().configuration,
             other_builds: self.program.other_builds.iter().copied().map(Id::from).collect(),
             connected: shared.reachable().intersection(self.introduced),
         })
@@ -76,15 +76,15 @@ impl Deployment {
             members.set(FOUNDING_VERSION, oldest);
             members.notify();
         }
-        let is_held = shared.upgrades.is_held()
+        let is_held = shared.settings.upgrades.is_held()
             && self.confirmed != Some(version)
             && members.get(FOUNDING_VERSION) != Some(version);
-        shared.is_deployed.store(is_deployed && !is_active && !is_held, Relaxed);
+        shared.driver.is_deployed.store(is_deployed && !is_active && !is_held, Relaxed);
         // A leader shows that a majority accepts this program's types.
-        has_changed |= program.previous.take_if(|_| is_active && shared.view.borrow().leader.is_some()).is_some();
+        has_changed |= program.previous.take_if(|_| is_active && shared.log.view.borrow().leader.is_some()).is_some();
         if has_changed {
             program.record(members);
-            senders.restrictions.send_replace(program.restrictions(&shared.upgrades));
+            senders.restrictions.send_replace(program.restrictions(&shared.settings.upgrades));
         }
         adopted_origin(members, program, &peers).inspect(|origin| members.set(ORIGIN, origin))
     }

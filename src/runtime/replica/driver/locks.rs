@@ -53,7 +53,7 @@ impl Locks {
         for (position, logged) in (step.first..).zip(&step.commands) {
             if let Some(Envelope { time, request: Request::Lock(operation) }) = &logged.envelope {
                 self.unapplied.push(Unapplied { position, time: *time, operation: operation.clone() });
-            } else if shared.declared.has_only_locks && logged.has_command() {
+            } else if shared.settings.declared.has_only_locks && logged.has_command() {
                 // In the log of an earlier release, the operations are commands of that machine.
                 self.gap = position;
             }
@@ -89,7 +89,7 @@ impl Locks {
         known.position = known.position.max(self.committed);
         // A caller reads the table as soon as it is answered.
         if has_changed {
-            shared.locks.publish(known.table.clone());
+            shared.driver.locks.publish(known.table.clone());
         }
         for pack in self.waiting.drain(..) {
             pack.complete(self.numbering.index(known.position));

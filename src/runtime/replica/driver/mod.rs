@@ -129,11 +129,11 @@ impl Driver {
         program: Program,
     ) -> Self {
         // The read also shows a later member whether the cluster has any commands.
-        let needs_read = readiness.stored > 0 || shared.awaits_state.load(Relaxed);
+        let needs_read = readiness.stored > 0 || shared.machine.awaits_state.load(Relaxed);
         Driver {
-            deployment: Deployment::new(program, shared.participant.is_withdrawing()),
+            deployment: Deployment::new(program, shared.settings.participant.is_withdrawing()),
             clocks: Clocks::new(shared.id.into()),
-            reads_clocks: shared.declared.can_read_time || shared.declared.retries == Retries::Keys,
+            reads_clocks: shared.settings.declared.can_read_time || shared.settings.declared.retries == Retries::Keys,
             is_missing_time: false,
             node,
             applier,
@@ -175,7 +175,7 @@ impl Driver {
         if !matches!(reason, Error::Node(_)) {
             tracing::error!("replica {} has stopped: {reason}", self.shared.id);
         }
-        self.shared.subscribers.close();
+        self.shared.machine.subscribers.close();
         self.senders.report_stop(reason);
     }
 
@@ -185,9 +185,9 @@ impl Driver {
         let mut indications = node.indications();
         let mut submission = None::<Submission>;
         let mut next_round = pin!(node.next_round());
-        let mut released = pin!(async { timeout(RELEASES, shared.locks.releases.closed()).await });
+        let mut released = pin!(async { timeout(RELEASES, shared.driver.locks.releases.closed()).await });
         let mut is_stopping = false;
-        let mut view = shared.view.clone();
+        let mut view = shared.log.view.clone();
         let mut members = shared.members.subscribe();
         members.mark_changed();
         view.mark_changed();
@@ -266,11 +266,14 @@ impl Driver {
 
     /// Transfers leadership, if this replica leads and the others have a majority without it.
     async fn hand_over(&mut self) {
-        let view = self.shared.view.borrow().clone();
+        let view = self.shared.log.view.borrow().clone();
         let own = Id::from(self.shared.id);
         let mut others = view.configuration.voters().intersection(self.shared.reachable());
         others.remove(own);
-        if self.shared.engine != Engine::Raft || view.leader != Some(own) || !view.configuration.is_quorum(others) {
+        if self.shared.settings.engine != Engine::Raft
+            || view.leader != Some(own)
+            || !view.configuration.is_quorum(others)
+        {
             return;
         }
         let mut result = self.transfers.replace(others);
@@ -320,7 +323,10 @@ impl Driver {
             Input::Stored(index) => {
                 let stored = self.readiness.stored;
                 invariant!(index >= stored, "the durable index must not fall from {stored} to {index}");
-                invariant!(index <= self.shared.stored.load(Relaxed), "the flush of command {index} must be complete");
+                invariant!(
+                    index <= self.shared.machine.stored.load(Relaxed),
+                    "the flush of command {index} must be complete"
+                );
                 self.readiness.stored = index;
             }
             Input::Propose(command) => self.own_command = Some(command),
@@ -351,12 +357,12 @@ impl Driver {
         }
         self.locks.forget_abandoned();
         self.read_new_clocks();
-        self.shared.subscribers.report_gaps();
+        self.shared.machine.subscribers.report_gaps();
         self.senders.status.report(&self.shared);
     }
 
     fn on_round(&mut self) {
-        let roster = self.shared.view.borrow().roster.clone();
+        let roster = self.shared.log.view.borrow().roster.clone();
         if roster.version > 0 && self.notes.is_empty() {
             let peers = self.node.peers().addresses().into_keys().filter(|peer| usize::from(*peer) != self.shared.id);
             self.notes.extend(peers.map(|peer| (peer, Note::Roster(roster.clone()))));
@@ -366,7 +372,7 @@ impl Driver {
 
     /// Passes the membership to the host.
     fn follow(&mut self) {
-        let view = self.shared.view.borrow().clone();
+        let view = self.shared.log.view.borrow().clone();
         for (id, generation) in view.generations.iter() {
             self.shared.members.learn_generation(id, generation);
         }

@@ -29,7 +29,7 @@ impl Driver {
         let mut last_place = None;
         for (&place, pack) in self.queues[Lane::Application as usize].range(self.prober.passed + 1..) {
             bytes += pack.weight();
-            if last_place.is_some() && bytes > self.shared.limits.batch() {
+            if last_place.is_some() && bytes > self.shared.settings.limits.batch() {
                 break;
             }
             last_place = Some(place);
@@ -46,7 +46,8 @@ impl Driver {
     pub(super) fn on_probe(&mut self, peer: Id, probe: Probe) {
         match probe {
             Probe::Request { round, commands } => {
-                self.notes.push_back((peer, Note::Probe(Probe::respond(round, &commands, &self.shared.upgrades))));
+                self.notes
+                    .push_back((peer, Note::Probe(Probe::respond(round, &commands, &self.shared.settings.upgrades))));
             }
             Probe::Response { round, refusals } => {
                 for ((place, slot), reason) in self.prober.on_response(peer, round, refusals) {

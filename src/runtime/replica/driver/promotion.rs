@@ -40,7 +40,7 @@ impl Promotions {
             return false;
         }
         let program = shared.members.of_peer::<Program>(learner.into(), PROGRAM);
-        program.map_or(0, |program| program.version()) >= *shared.version.borrow()
+        program.map_or(0, |program| program.version()) >= *shared.driver.version.borrow()
     }
 }
 
@@ -49,17 +49,17 @@ impl Driver {
     pub(super) fn report_progress(&mut self) {
         let shared = &self.shared;
         let own = Id::from(shared.id);
-        let View { leader, configuration, roster, .. } = shared.view.borrow().clone();
+        let View { leader, configuration, roster, .. } = shared.log.view.borrow().clone();
         let Some(leader) = leader else { return };
         if configuration.voters().contains(own) || !roster.voters().contains(own) {
             return;
         }
         // A voter that forgot that it has a state would wait for one, perhaps from peers that have forgotten it too.
-        let has_state = !shared.awaits_state.load(Relaxed) && shared.members.is_durable(AWAITS_STATE);
-        let works = has_state && !self.readiness.is_hung && !shared.is_replacing.load(Relaxed);
+        let has_state = !shared.machine.awaits_state.load(Relaxed) && shared.members.is_durable(AWAITS_STATE);
+        let works = has_state && !self.readiness.is_hung && !shared.machine.is_replacing.load(Relaxed);
         if works {
             self.notes.retain(|(_, note)| !matches!(note, Note::Progress(_)));
-            self.notes.push_back((leader, Note::Progress(shared.applied.load(Relaxed))));
+            self.notes.push_back((leader, Note::Progress(shared.machine.applied.load(Relaxed))));
         }
     }
 }

@@ -46,10 +46,11 @@ impl Stamp {
 
 impl Driver {
     pub(super) fn stamp(&mut self) -> Stamp {
-        let configuration = self.shared.view.borrow().configuration;
+        let configuration = self.shared.log.view.borrow().configuration;
         let time = self.reads_clocks.then(|| self.clocks.time(configuration, now())).flatten();
-        let is_for_all = self.shared.declared.can_read_time || lock(&self.shared.figures).must_jump;
-        let has_dated_keys = self.shared.declared.retries == Retries::Keys && !self.shared.members.has_key_clock();
+        let is_for_all = self.shared.settings.declared.can_read_time || lock(&self.shared.log.figures).must_jump;
+        let has_dated_keys =
+            self.shared.settings.declared.retries == Retries::Keys && !self.shared.members.has_key_clock();
         Stamp { time, is_for_all, has_dated_keys }
     }
 
@@ -75,7 +76,7 @@ impl Driver {
         if !self.reads_clocks {
             return;
         }
-        let configuration = self.shared.view.borrow().configuration;
+        let configuration = self.shared.log.view.borrow().configuration;
         let reachable = self.shared.reachable();
         for peer in configuration.members().intersection(reachable).iter() {
             if usize::from(peer) != self.shared.id && is_due(self, peer) {
@@ -89,7 +90,7 @@ impl Driver {
             ClockNote::Request => {
                 // The peer may reach too few voters itself, and then relies on this replica's readings.
                 self.reads_clocks = true;
-                let reading = self.clocks.reading(self.shared.view.borrow().configuration, now());
+                let reading = self.clocks.reading(self.shared.log.view.borrow().configuration, now());
                 self.send_clock_note(peer, ClockNote::Response(reading));
             }
             ClockNote::Response(reading) => self.clocks.record(peer, reading, now()),

@@ -48,7 +48,7 @@ impl Driver {
 
     fn next_batch(&mut self) -> Batch {
         let mut batch = Batch::new();
-        let view = self.shared.view.borrow().clone();
+        let view = self.shared.log.view.borrow().clone();
         self.reconciler.take_if(|reconciler| !view.may_reconfigure || reconciler.version() != view.roster.version);
         // Calls stay in the queue while no leader is known, so that a timeout has a definite outcome.
         if view.leader.is_none() {
@@ -116,7 +116,7 @@ impl Driver {
             while let Some(entry) = self.queues[lane as usize].first_entry().filter(|entry| *entry.key() <= passed) {
                 let weight = entry.get().weight();
                 let is_window_full = self.requests.in_window() + reads.len() >= WINDOW.get();
-                if bytes > 0 && bytes + weight > self.shared.limits.batch() || is_window_full {
+                if bytes > 0 && bytes + weight > self.shared.settings.limits.batch() || is_window_full {
                     break;
                 }
                 if !entry.get().all(|_, action| stamp.put_on(action)) {
@@ -170,7 +170,7 @@ impl Driver {
         }
         let own = self.shared.id.into();
         let roster = &view.roster;
-        let figures = lock(&self.shared.figures);
+        let figures = lock(&self.shared.log.figures);
         let commit = figures.committed_log_index;
         let reconciler = self.reconciler.get_or_insert_with(|| {
             self.promotions.required = figures.committed_position;

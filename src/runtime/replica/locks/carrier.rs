@@ -28,7 +28,7 @@ impl Carrier {
     }
 
     pub fn view(&self) -> &LockView {
-        &self.shared.locks
+        &self.shared.driver.locks
     }
 
     /// Returns the table, linearizably.
@@ -41,10 +41,10 @@ impl Carrier {
     pub async fn submit(&self, change: Change) -> Result<Table, Error> {
         let shared = &self.shared;
         // A new replica does not know the history of its cluster.
-        if !shared.members.is_admitted() || lock(&shared.figures).last_log_index == 0 {
+        if !shared.members.is_admitted() || lock(&shared.log.figures).last_log_index == 0 {
             self.read().await?;
         }
-        let operation = Operation { restores: lock(&shared.figures).restores(), change };
+        let operation = Operation { restores: lock(&shared.log.figures).restores(), change };
         match shared.call(Action::Lock(self.without_command(Request::Lock(operation)))).await {
             Ok(_) => Ok(self.view().table()),
             // The operation is in a snapshot, which the table may not have yet.
@@ -63,7 +63,7 @@ impl Carrier {
     }
 
     fn without_command(&self, request: Request) -> Logged {
-        let tag = Tag::new(*self.shared.version.borrow(), Encoding::Cbor);
+        let tag = Tag::new(*self.shared.driver.version.borrow(), Encoding::Cbor);
         Logged::enveloped(request, Tagged { bytes: [][..].into(), tag, session: 0 })
     }
 }

@@ -8,11 +8,11 @@ use tokio::time::sleep;
 pub(super) async fn run(carrier: &Carrier) {
     let clock = carrier.view().clock;
     let started = clock.now();
-    let mut schedules = carrier.shared.key_schedule.subscribe();
+    let mut schedules = carrier.shared.machine.key_schedule.subscribe();
     let mut timer = Timer::default();
     let mut poll = || {
         // The time is read second, so that no measurement starts before its reading.
-        let schedule = *carrier.shared.key_schedule.borrow();
+        let schedule = *carrier.shared.machine.key_schedule.borrow();
         timer.poll(schedule, clock.now() - started)
     };
     while schedules.wait_for(Option::is_some).await.is_ok() {

@@ -19,8 +19,8 @@ const TOLERANCE: u32 = 100;
 pub(crate) async fn run(shared: Arc<Shared>) {
     let expire_calls = async {
         loop {
-            let is_saving = shared.is_saving.load(Relaxed);
-            sleep(expire(&shared.intake, shared.timeout, is_saving, || shared.unavailable())).await;
+            let is_saving = shared.machine.is_saving.load(Relaxed);
+            sleep(expire(&shared.intake, shared.settings.timeout, is_saving, || shared.unavailable())).await;
         }
     };
     tokio::select! {

@@ -1,235 +1,86 @@
 //! The state that the handles, the driver and the machine's thread share, and the calls that pass between them.
 //!
-//! - **Thread:** all three. Each value has one writer, and no lock is held across a wait.
+//! - **Thread:** all three. Each part has one writer, and no lock is held across a wait.
 //! - **Invariant:** the reason for a stop is published last, once the directory and the port are released.
 
 pub mod applied;
 pub mod call;
+mod driver;
 pub mod locks;
+mod machine;
+mod settings;
 pub mod status;
 
 // The links in the documentation of this group name public items through `super`.
 #[cfg(doc)]
 use super::*;
 
-use applied::Subscribers;
+pub(crate) use driver::Senders;
+pub(crate) use settings::Settings;
+
 use call::{Action, Reply, Task};
-use locks::LockView;
-use status::{Reporter, Status};
+use driver::DriverState;
+use machine::MachineState;
 
 use crate::quorum::ProcessSet;
-use crate::runtime::codec::Format;
-use crate::runtime::env::{self, Tunable, simulated::Process};
-use crate::runtime::host::{Admission, Comparison, Members, lock};
+use crate::runtime::env::Tunable;
+use crate::runtime::host::{Admission, Members, lock};
 use crate::runtime::node;
 use crate::runtime::replica::error::Error;
-use crate::runtime::replica::limits::Limits;
-use crate::runtime::replica::log::engine::{Engine, View};
+use crate::runtime::replica::log::engine::View;
 use crate::runtime::replica::log::figures::Figures;
-use crate::runtime::replica::machine::application::Declared;
 use crate::runtime::replica::packs::intake::Intake;
-use crate::runtime::replica::storage::last_snapshot::LastSnapshot;
-use crate::runtime::replica::values::numbering::{NUMBERING, Numbering};
-use crate::runtime::replica::values::upgrade::Upgrades;
-use crate::runtime::replica::versions::activation::Participant;
-use crate::runtime::replica::versions::program::{AWAITS_STATE, Program, Restrictions};
+use crate::runtime::replica::versions::program::Program;
 use crate::runtime::transport::Counters;
-use crate::runtime::transport::tcp::Fingerprints;
-use crate::service::idempotency::Retention;
-use crate::service::idempotency::Schedule;
-use std::collections::BTreeMap;
-use std::ops::Deref;
-use std::path::PathBuf;
-use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::Instant;
-
-/// The bytes of commands that may wait in a stream of applied commands.
-const STREAM_BYTES: Tunable<u32> = Tunable::new("applied stream", 16 << 20, 1 << 10..=64 << 10);
 
 /// The time for which a machine in memory may take a snapshot before it counts as hung. The other replicas take theirs
 /// at about the same command, so an election would gain nothing.
 pub(crate) const HUNG_IN_SNAPSHOT: Tunable<Duration> =
     Tunable::new("hung snapshot", Duration::from_secs(60), Duration::from_secs(6)..=Duration::from_secs(30));
 
-/// The options that a running replica needs.
-pub(crate) struct Settings {
-    pub cluster: String,
-    pub transport: crate::runtime::transport::tcp::Settings,
-    pub engine: Engine,
-    pub timeout: Duration,
-    pub limits: Limits,
-    pub upgrades: Upgrades,
-    pub compares_states: bool,
-    pub retention: Retention,
-    pub declared: Declared,
-}
-
 pub(crate) struct Shared {
     pub id: usize,
-    pub transport: crate::runtime::transport::tcp::Settings,
-    pub engine: Engine,
-    pub timeout: Duration,
-    pub limits: Limits,
-    pub directory: PathBuf,
-    pub upgrades: Upgrades,
-    pub formats: BTreeMap<u32, Format>,
-    /// The replica's process, in a sandbox.
-    pub process: Option<Process>,
+    pub settings: Settings,
+    /// The handles add their calls here.
+    pub intake: Arc<Intake>,
+    pub driver: DriverState,
+    pub log: LogState,
+    pub machine: MachineState,
     pub members: Arc<Members>,
     pub counters: Arc<Counters>,
-    pub subscribers: Isolated<Subscribers>,
-    pub intake: Arc<Intake>,
-    pub view: watch::Receiver<View>,
-    pub figures: Arc<Mutex<Figures>>,
-    pub status: watch::Receiver<Status>,
-    /// The version in which commands are written.
-    pub version: watch::Receiver<u32>,
-    /// The replica's part in activations, as it was at the start.
-    pub participant: Participant,
-    /// Whether all members were last seen with this program's version, which has not taken effect and is not held.
-    pub is_deployed: AtomicBool,
-    /// The version of the machine's journal, or the program's if there is none.
-    pub journal_version: AtomicU32,
-    /// Whether the machine waits for a peer's state, which would cover new commands without their outputs.
-    pub is_replacing: AtomicBool,
-    pub compares_states: bool,
-    pub retention: Retention,
-    pub declared: Declared,
-    /// The bytes of the keys and outputs that the machine has.
-    pub key_bytes: AtomicU64,
-    /// When those keys need their next tick.
-    pub key_schedule: watch::Sender<Option<Schedule>>,
-    pub fingerprints: Fingerprints,
-    pub comparison: Mutex<Comparison>,
-    pub restrictions: watch::Receiver<Restrictions>,
-    /// Whether the machine of a later member has no state of the cluster yet. It gets no calls until then.
-    pub awaits_state: AtomicBool,
-    /// Whether a linearizable read has shown such a machine that the cluster has no commands.
-    pub is_cluster_empty: AtomicBool,
-    /// Whether the machine has answered a linearizable read since the start.
-    pub has_been_current: AtomicBool,
-    /// The numbering that the machine uses.
-    pub numbering: Mutex<Numbering>,
-    /// The position of the last command that the machine has applied.
-    pub applied: Isolated<AtomicU64>,
-    /// The index of the last command that a completed flush has stored. Only invariants read it.
-    pub stored: AtomicU64,
-    /// Whether the machine's last two flushes have found the disk full.
-    pub is_out_of_space: AtomicBool,
-    /// Whether a machine in memory may be taking a snapshot.
-    pub is_saving: AtomicBool,
-    pub last_snapshot: LastSnapshot,
-    /// The reason why the replica has stopped, once it has.
-    pub end: watch::Receiver<Option<Error>>,
-    pub locks: LockView,
     /// The last noted obstacle, with the time of the note.
     obstacle: Mutex<Option<(Instant, String)>>,
 }
 
-/// A value on its own cache lines, because the machine's thread writes it for each command.
-#[repr(align(128))]
-pub(crate) struct Isolated<T>(T);
-
-impl<T> Deref for Isolated<T> {
-    type Target = T;
-
-    fn deref(&self) -> &T {
-        &self.0
-    }
-}
-
-/// The driver's ends of the channels in [`Shared`].
-pub(crate) struct Senders {
-    pub version: watch::Sender<u32>,
-    pub restrictions: watch::Sender<Restrictions>,
-    pub status: Reporter,
-    end: watch::Sender<Option<Error>>,
-    intake: Arc<Intake>,
-}
-
-impl Senders {
-    /// Publishes the reason for a stop. A caller that sees it may open the directory again at once.
-    pub fn report_stop(&self, reason: Error) {
-        self.status.report_stop();
-        self.end.send_replace(Some(reason.clone()));
-        self.intake.close(reason);
-    }
-}
-
-/// The handles of a replica outlive its runtime, and its simulated process.
-impl Drop for Senders {
-    fn drop(&mut self) {
-        if env::is_killed() {
-            self.report_stop(node::Error::ShutDown.into());
-        } else {
-            self.intake.close(node::Error::RuntimeEnded.into());
-        }
-    }
+/// What the node writes after each batch.
+pub(crate) struct LogState {
+    pub view: watch::Receiver<View>,
+    pub figures: Arc<Mutex<Figures>>,
 }
 
 impl Shared {
+    /// `stored` is the position of the last command that the machine has.
     pub fn new(
         settings: Settings,
         members: Arc<Members>,
         program: &Program,
         counters: Arc<Counters>,
+        stored: u64,
     ) -> (Arc<Self>, Senders, watch::Sender<View>) {
+        let id = members.id();
+        let intake = Intake::new(settings.limits);
+        let (driver, senders) = DriverState::new(id, &settings, program, intake.clone());
         let view = watch::Sender::new(View::new(members.founders()));
-        let status = watch::Sender::new(Status::default());
-        let version = watch::Sender::new(program.common_version);
-        let restrictions = watch::Sender::new(program.restrictions(&settings.upgrades));
-        let awaits_state = AtomicBool::new(members.get(AWAITS_STATE) == Some(true));
-        let end = watch::Sender::new(None);
-        let participant = program.participant(&members);
-        let shared = Shared {
-            id: members.id(),
-            transport: settings.transport,
-            engine: settings.engine,
-            timeout: settings.timeout,
-            limits: settings.limits,
-            directory: members.directory().into(),
-            upgrades: settings.upgrades,
-            formats: program.formats.clone(),
-            process: Process::current(),
-            numbering: Mutex::new(members.get(NUMBERING).unwrap_or_default()),
-            members,
-            counters,
-            subscribers: Isolated(Subscribers::new(STREAM_BYTES.get())),
-            intake: Intake::new(settings.limits),
-            view: view.subscribe(),
-            figures: Arc::default(),
-            status: status.subscribe(),
-            version: version.subscribe(),
-            participant,
-            is_deployed: AtomicBool::new(false),
-            journal_version: AtomicU32::new(0),
-            is_replacing: AtomicBool::new(false),
-            compares_states: settings.compares_states,
-            retention: settings.retention,
-            declared: settings.declared,
-            key_bytes: AtomicU64::new(0),
-            key_schedule: watch::Sender::new(None),
-            fingerprints: Fingerprints::default(),
-            comparison: Mutex::default(),
-            restrictions: restrictions.subscribe(),
-            awaits_state,
-            is_cluster_empty: AtomicBool::new(false),
-            has_been_current: AtomicBool::new(false),
-            applied: Isolated(AtomicU64::new(0)),
-            stored: AtomicU64::new(0),
-            is_out_of_space: AtomicBool::new(false),
-            is_saving: AtomicBool::new(false),
-            last_snapshot: LastSnapshot::default(),
-            end: end.subscribe(),
-            locks: LockView::new(),
-            obstacle: Mutex::new(None),
-        };
-        let status = Reporter::new(status, &settings.cluster, shared.id);
-        let intake = shared.intake.clone();
-        (Arc::new(shared), Senders { version, restrictions, status, end, intake }, view)
+        let log = LogState { view: view.subscribe(), figures: Arc::default() };
+        let machine = MachineState::new(&members, stored);
+        let shared =
+            Shared { id, settings, intake, driver, log, machine, members, counters, obstacle: Mutex::new(None) };
+        (Arc::new(shared), senders, view)
     }
 
     /// Notes an obstacle, which explains the timeouts of the calls that it holds up.
@@ -246,8 +97,8 @@ impl Shared {
     /// An initial state proves nothing, since every empty directory has one. Nor does a restored state before the
     /// admission, at which the peers compare their backups.
     pub fn stale_read(&self, task: Task) -> Action {
-        let has_commands = self.applied.load(Relaxed) > 0 && !self.awaits_state.load(Relaxed);
-        if self.has_been_current.load(Relaxed) || has_commands && self.members.is_admitted() {
+        let has_commands = self.machine.applied.load(Relaxed) > 0 && !self.machine.awaits_state.load(Relaxed);
+        if self.machine.has_been_current.load(Relaxed) || has_commands && self.members.is_admitted() {
             Action::Local(task)
         } else {
             Action::Read(task)
@@ -255,7 +106,7 @@ impl Shared {
     }
 
     pub fn has_room_for_keys(&self) -> bool {
-        self.key_bytes.load(Relaxed) < self.retention.bytes
+        self.machine.key_bytes.load(Relaxed) < self.settings.retention.bytes
     }
 
     /// Returns this replica, and those that it is connected to.
@@ -266,7 +117,7 @@ impl Shared {
 
     /// Returns the leader, unless the replica has stopped.
     pub fn leader(&self) -> Option<usize> {
-        self.end.borrow().is_none().then(|| self.view.borrow().leader.map(usize::from))?
+        self.driver.end.borrow().is_none().then(|| self.log.view.borrow().leader.map(usize::from))?
     }
 
     /// Fails if the replica can no longer store anything.
@@ -287,8 +138,8 @@ impl Shared {
 
     /// Returns the error of a call that has timed out.
     pub fn unavailable(&self) -> Error {
-        let (awaited, view) = (self.members.awaited(), self.view.borrow().clone());
-        let obstacle = lock(&self.obstacle).clone().filter(|(noted, _)| noted.elapsed() < self.timeout);
+        let (awaited, view) = (self.members.awaited(), self.log.view.borrow().clone());
+        let obstacle = lock(&self.obstacle).clone().filter(|(noted, _)| noted.elapsed() < self.settings.timeout);
         Error::Unavailable(if self.members.is_removed(self.id) {
             Error::Removed.to_string()
         } else if let Some(rejection) = self.members.rejection().filter(|_| view.leader.is_none()) {
@@ -315,7 +166,7 @@ impl Shared {
     }
 
     pub async fn stopped(&self) -> Error {
-        let mut end = self.end.clone();
+        let mut end = self.driver.end.clone();
         let reason = end.wait_for(Option::is_some).await.ok().and_then(|reason| reason.clone());
         reason.unwrap_or(Error::Node(node::Error::RuntimeEnded))
     }

@@ -79,22 +79,22 @@ impl Reporter {
 
     pub fn report(&mut self, shared: &Shared) {
         // The numbering is read last, since it changes before the position that needs it.
-        let applied = shared.applied.load(Relaxed);
-        let applied_index = lock(&shared.numbering).index(applied);
-        let (view, figures) = (shared.view.borrow().clone(), lock(&shared.figures));
+        let applied = shared.machine.applied.load(Relaxed);
+        let applied_index = lock(&shared.machine.numbering).index(applied);
+        let (view, figures) = (shared.log.view.borrow().clone(), lock(&shared.log.figures));
         let last = figures.last_log_index;
         let others = figures.matched.iter().filter(|(id, _)| *id != shared.id.into());
         let is_learner = figures.role == Role::Follower && !view.configuration.voters().contains(shared.id.into());
-        let version = *shared.version.borrow();
-        let comparison = lock(&shared.comparison).clone();
+        let version = *shared.driver.version.borrow();
+        let comparison = lock(&shared.machine.comparison).clone();
         let status = Status {
             role: if is_learner { Role::Learner } else { figures.role },
             leader: view.leader.map(usize::from),
             applied_index,
             version,
-            oldest_needed_version: version.min(shared.journal_version.load(Relaxed)),
-            key_bytes: shared.key_bytes.load(Relaxed),
-            key_limit_bytes: shared.retention.bytes,
+            oldest_needed_version: version.min(shared.machine.journal_version.load(Relaxed)),
+            key_bytes: shared.machine.key_bytes.load(Relaxed),
+            key_limit_bytes: shared.settings.retention.bytes,
             encoding: shared.members.is_admitted().then(|| shared.members.encoding()),
             follower_lag: others.map(|(id, matched)| (usize::from(*id), last.saturating_sub(*matched))).collect(),
             last_contact: self.last_contact(shared, &view),

@@ -36,7 +36,6 @@ use crate::runtime::transport::Transport;
 use crate::runtime::transport::tcp::Tcp;
 use crate::runtime::{env, node};
 use serde::{Serialize, de::DeserializeOwned};
-use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::{mpsc, watch};
 
@@ -200,18 +199,16 @@ async fn start_on<E: Consensus, A: Application>(
         return Err(Error::store(format!("{RECORD} in {} is not a replica's", options.directory.display())));
     };
     let counters = Transport::<Wire<E::Wire>>::counters(&tcp);
-    let mut settings = options.settings(machine.declared());
+    let mut settings = options.settings(machine.declared(), &members, &program);
     // During a trial, the old program may still write postcard: a command that is too large with its names.
     if let Some(written) = &program.format_in_effect {
         let tag = Tag::new(program.common_version, Encoding::Cbor);
         settings.upgrades = program.reader(tag, written, &options.upgrades).map_err(Error::Invalid)?;
     }
-    let (shared, senders, views) = Shared::new(settings, Arc::new(members), &program, counters);
-    shared.applied.store(stored, Relaxed);
-    shared.stored.store(stored, Relaxed);
+    let (shared, senders, views) = Shared::new(settings, Arc::new(members), &program, counters, stored);
     let readiness = Readiness { origin, stored, is_hung: false };
     let builder = builder::<E>(options, &shared, A::IS_ON_DISK, readiness, views);
-    let fingerprints = shared.fingerprints.clone();
+    let fingerprints = shared.machine.fingerprints.clone();
     let with_digests = |tcp: Tcp| tcp.with_fingerprints(fingerprints);
     let node = builder.hosted(shared.members.clone(), store, tcp, Policy::REPLICA, with_digests).start().await?;
     Ok(Started { machine, node, shared, readiness, senders, program })
@@ -224,7 +221,7 @@ fn builder<E: Consensus>(
     initial: Readiness,
     views: watch::Sender<View>,
 ) -> Builder<Wrapper<E>> {
-    let (founders, figures) = (shared.members.founders(), shared.figures.clone());
+    let (founders, figures) = (shared.members.founders(), shared.log.figures.clone());
     let engine = E::create(StandIn::new(is_on_disk, founders), founders, *limits);
     let generation = shared.members.generation();
     Node::builder(Wrapper { engine, is_on_disk, initial, generation, backlog_limit: limits.in_flight() })

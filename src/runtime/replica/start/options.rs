@@ -5,6 +5,8 @@ use super::seed::Seed;
 use crate::quorum::ProcessSet;
 use crate::runtime::codec::Encoding;
 use crate::runtime::env;
+use crate::runtime::env::simulated::Process;
+use crate::runtime::host::Members;
 use crate::runtime::host::Succession;
 use crate::runtime::node::Config;
 use crate::runtime::node::config::no_address;
@@ -16,6 +18,7 @@ use crate::runtime::replica::machine::application::{Application, Declared};
 use crate::runtime::replica::members::FIXED_MEMBERS;
 use crate::runtime::replica::shared::Settings;
 use crate::runtime::replica::values::upgrade::{Upgrade, Upgrades};
+use crate::runtime::replica::versions::program::Program;
 use crate::service::idempotency::Retention;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -254,7 +257,7 @@ impl Options {
         Options { seed: Some(Seed::Survivor(survivor.into())), ..self }
     }
 
-    pub(crate) fn settings(&self, declared: Declared) -> Settings {
+    pub(crate) fn settings(&self, declared: Declared, members: &Members, program: &Program) -> Settings {
         let key_bytes = self.key_bytes.unwrap_or_else(|| Retention::default_bytes(env::memory_limit()));
         Settings {
             cluster: self.config.cluster.clone(),
@@ -266,6 +269,10 @@ impl Options {
             compares_states: self.compares_states,
             retention: Retention::new(self.key_retention, key_bytes),
             declared,
+            directory: members.directory().into(),
+            formats: program.formats.clone(),
+            participant: program.participant(members),
+            process: Process::current(),
         }
     }
 

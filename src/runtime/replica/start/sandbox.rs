@@ -122,11 +122,11 @@ impl Sandbox {
     /// Stops a replica as a power loss would: it does not transfer leadership, its machine is not flushed, and writes
     /// that it has not synced may be lost. A replica outside a sandbox is shut down.
     pub async fn crash<C, O>(&self, replica: &Replica<C, O>) {
-        match replica.shared.process.as_ref().filter(|_| replica.shared.end.borrow().is_none()) {
+        match replica.shared.settings.process.as_ref().filter(|_| replica.shared.driver.end.borrow().is_none()) {
             Some(process) => {
                 process.terminate().await;
                 process.world().lose_power(process.machine());
-                replica.shared.subscribers.close();
+                replica.shared.machine.subscribers.close();
             }
             None => _ = replica.shutdown().await,
         }

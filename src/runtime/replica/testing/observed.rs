@@ -126,26 +126,26 @@ pub fn encode<C: Serialize + DeserializeOwned>(command: &C, encoding: Encoding) 
 }
 
 pub fn version(replica: &Replica<Command, Output>) -> u32 {
-    replica.shared.upgrades.version()
+    replica.shared.settings.upgrades.version()
 }
 
 /// Unlike the status, this is never out of date.
 pub fn version_in_effect(replica: &Replica<Command, Output>) -> u32 {
-    *replica.shared.version.borrow()
+    *replica.shared.driver.version.borrow()
 }
 
 /// Returns the index of the command that comes `count` commands after the one with this index.
 pub fn index_after(replica: &Replica<Command, Output>, index: u64, count: u64) -> u64 {
-    let numbering = lock(&replica.shared.numbering);
+    let numbering = lock(&replica.shared.machine.numbering);
     numbering.index(numbering.position(index) + count)
 }
 
 pub fn has_keys(replica: &Replica<Command, Output>) -> bool {
-    replica.shared.declared.retries == Retries::Keys
+    replica.shared.settings.declared.retries == Retries::Keys
 }
 
 pub fn has_sessions(replica: &Replica<Command, Output>) -> bool {
-    replica.shared.declared.retries == Retries::Sessions
+    replica.shared.settings.declared.retries == Retries::Sessions
 }
 
 /// Returns the number of sessions that a cluster keeps in this run.

@@ -21,15 +21,16 @@ impl<A: Application> Thread<A> {
         command: &Blob,
     ) -> Result<Effect<A::Output>, MachineError> {
         let has_command = envelope.is_none_or(Envelope::has_command);
-        let current = if has_command { self.shared.upgrades.command(tag, command)? } else { Cow::Borrowed(command) };
+        let current =
+            if has_command { self.shared.settings.upgrades.command(tag, command)? } else { Cow::Borrowed(command) };
         let version = self.version_for(tag.version);
         invariant!(
             self.upgrade.versions.at(self.applied).is_none_or(|activation| activation.version <= version),
             "version {version} must not govern the command after {}, once a later one has taken effect",
             self.applied
         );
-        let is_old = has_command && version < self.shared.upgrades.version();
-        let old = is_old.then(|| self.shared.upgrades.command_in(version, tag, command)).transpose()?;
+        let is_old = has_command && version < self.shared.settings.upgrades.version();
+        let old = is_old.then(|| self.shared.settings.upgrades.command_in(version, tag, command)).transpose()?;
         let stored = old.as_ref().unwrap_or(&current);
         let position = self.applied + 1;
         let index = self.machine.numbering().index(position);
@@ -47,8 +48,8 @@ impl<A: Application> Thread<A> {
             }
         }
         match effect {
-            Effect::Applied(_) => self.shared.subscribers.publish(position, index, &current),
-            _ => self.shared.subscribers.pass(position),
+            Effect::Applied(_) => self.shared.machine.subscribers.publish(position, index, &current),
+            _ => self.shared.machine.subscribers.pass(position),
         }
         if !self.senders.is_empty() {
             let wrapped = envelope.map(|envelope| Blob::from(&envelope.wrap(stored.bytes())[..]));
@@ -61,13 +62,13 @@ impl<A: Application> Thread<A> {
     pub(super) fn follow_runtime(&mut self) {
         self.follow_time_and_size();
         let schedule = self.machine.runtime().and_then(|runtime| runtime.keys.schedule());
-        self.shared.key_schedule.send_if_modified(|known| std::mem::replace(known, schedule) != schedule);
+        self.shared.machine.key_schedule.send_if_modified(|known| std::mem::replace(known, schedule) != schedule);
     }
 
     fn follow_time_and_size(&mut self) {
         if let Some(runtime) = self.machine.runtime() {
             self.time = self.time.max(runtime.time);
-            self.shared.key_bytes.store(runtime.keys.bytes(), Relaxed);
+            self.shared.machine.key_bytes.store(runtime.keys.bytes(), Relaxed);
         }
     }
 

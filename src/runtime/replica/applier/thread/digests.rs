@@ -60,8 +60,8 @@ impl<A: Application> Thread<A> {
         if let Some(journal) = self.machine.journal()
             && let Ok(Some(digest)) = digest
         {
-            let version = self.shared.upgrades.version();
-            let state_type = &self.shared.formats[&version].part;
+            let version = self.shared.settings.upgrades.version();
+            let state_type = &self.shared.settings.formats[&version].part;
             let digest = RecordedDigest::new(journal.lineage, self.applied, version, state_type, digest);
             self.recorder.unrecorded = Some(digest);
         }
@@ -69,7 +69,9 @@ impl<A: Application> Thread<A> {
     }
 
     pub(super) fn poll_digest(&mut self) -> Result<(), MachineError> {
-        let Some(journal) = self.machine.journal().filter(|_| self.shared.compares_states) else { return Ok(()) };
+        let Some(journal) = self.machine.journal().filter(|_| self.shared.settings.compares_states) else {
+            return Ok(());
+        };
         let lineage = journal.lineage;
         let is_attempted = self.recorder.last.is_some_and(|(state, _)| state == (lineage, self.applied));
         // While the previous program may return, its own digest must stay.
@@ -105,7 +107,7 @@ impl<A: Application> Thread<A> {
             self.flush()?;
         }
         if self.machine.journal().is_some_and(|journal| journal.replays(digest.index)) {
-            let file = self.shared.directory.join(DIGEST);
+            let file = self.shared.settings.directory.join(DIGEST);
             // The previous digest still holds, and no command depends on this one.
             if let Err(error) = self.saving(|_| digest.write(&file)) {
                 tracing::warn!("cannot write {}: {error}", file.display());

@@ -16,12 +16,14 @@ use std::sync::atomic::Ordering::Relaxed;
 
 impl<A: Application> Thread<A> {
     pub(super) fn awaits_state(&self) -> bool {
-        self.shared.awaits_state.load(Relaxed)
+        self.shared.machine.awaits_state.load(Relaxed)
     }
 
     /// Ends the wait for a state once it is known whether the cluster has commands.
     pub(super) fn obtain_first_state(&mut self, has_commands: bool) -> Result<(), Error> {
-        if !self.awaits_state() || !has_commands && self.applied == 0 && !self.shared.is_cluster_empty.load(Relaxed) {
+        if !self.awaits_state()
+            || !has_commands && self.applied == 0 && !self.shared.driver.is_cluster_empty.load(Relaxed)
+        {
             return Ok(());
         }
         if self.applied == 0 && (has_commands || !self.has_founders_initial_state()) {
@@ -30,7 +32,7 @@ impl<A: Application> Thread<A> {
         // The record may say that the machine has a state only once that is durable. On a full disk the replica serves
         // without that, and does not become a voter.
         self.flush().map_err(Error::machine)?;
-        self.shared.awaits_state.store(false, Relaxed);
+        self.shared.machine.awaits_state.store(false, Relaxed);
         self.record_first_state();
         Milestone::FirstStateObtained.reach();
         Ok(())

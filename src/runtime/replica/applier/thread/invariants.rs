@@ -13,16 +13,19 @@ impl<A: Application> Thread<A> {
             return;
         }
         let Thread { applied, unflushed, .. } = *self;
-        let stored = self.shared.stored.load(Relaxed);
+        let stored = self.shared.machine.stored.load(Relaxed);
         let is_full = self.full_since.is_some();
-        invariant!(self.shared.applied.load(Relaxed) == applied, "the driver must see the applied index, {applied}");
+        invariant!(
+            self.shared.machine.applied.load(Relaxed) == applied,
+            "the driver must see the applied index, {applied}"
+        );
         invariant!(applied >= self.progress.0, "the applied index must not fall from {} to {applied}", self.progress.0);
         invariant!(
             stored == applied || unflushed > 0 || is_full,
             "a flush must be due for the commands between {stored} and {applied}"
         );
         invariant!(
-            unflushed <= self.shared.limits.in_flight() / 2 || is_full,
+            unflushed <= self.shared.settings.limits.in_flight() / 2 || is_full,
             "{unflushed} unflushed bytes must leave the engine room for further commands"
         );
         if let Some(journal) = self.machine.journal() {

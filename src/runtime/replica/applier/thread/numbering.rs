@@ -23,7 +23,7 @@ impl<A: Application> Thread<A> {
         Milestone::JumpSaved.reach();
         // Their receivers would apply the later commands under the earlier numbering.
         self.senders.clear();
-        lock(&self.shared.numbering).clone_from(&numbering);
+        lock(&self.shared.machine.numbering).clone_from(&numbering);
         self.machine.renumber(numbering);
         Ok(())
     }

@@ -38,13 +38,13 @@ impl<A: Application> Thread<A> {
     }
 
     fn next_item(&mut self, peer: Id, cursor: Cursor) -> Result<Option<Item>, MachineError> {
-        let size = self.shared.limits.transfer_item();
+        let size = self.shared.settings.limits.transfer_item();
         // A repeated first request must not begin the transfer again. The peer may have the index of the first
         // snapshot, and would take the next one for the state at that index.
         if cursor.item == 0 && !self.awaits_state() && self.last_transfers.get(&peer) != Some(&cursor.transfer) {
             self.last_transfers.insert(peer, cursor.transfer);
             self.senders.remove(&peer);
-            let spool = Spool::new(&self.shared.directory, peer, self.shared.limits.spool());
+            let spool = Spool::new(&self.shared.settings.directory, peer, self.shared.settings.limits.spool());
             let source = self.source(size as usize)?;
             self.senders.insert(peer, Sender::new(cursor, source, self.machine.numbering().clone(), spool));
             Milestone::TransferServed.reach();
@@ -61,7 +61,7 @@ impl<A: Application> Thread<A> {
             return Ok(Source { index, version, chunks, commands: journal.commands_after(index)? });
         }
         // A machine on disk can serve an old program if its parts are unchanged.
-        let (upgrades, common) = (&self.shared.upgrades, *self.shared.version.borrow());
+        let (upgrades, common) = (&self.shared.settings.upgrades, *self.shared.driver.version.borrow());
         let version = if A::IS_ON_DISK && !upgrades.converts_parts_of(common) { common } else { upgrades.version() };
         let encoding = self.shared.members.encoding();
         let chunks = self.saving(|machine| machine.snapshot(size, encoding))?;
@@ -70,7 +70,12 @@ impl<A: Application> Thread<A> {
 
     pub(super) fn install(&mut self, Image { index, chunks }: Image) -> Result<(), MachineError> {
         self.drop_snapshots();
-        restore(&mut self.machine, (index, Tag::PLAIN), &self.shared.upgrades, &mut chunks.into_iter().map(Ok))?;
+        restore(
+            &mut self.machine,
+            (index, Tag::PLAIN),
+            &self.shared.settings.upgrades,
+            &mut chunks.into_iter().map(Ok),
+        )?;
         self.on_restored(index);
         self.flush()
     }
@@ -127,10 +132,10 @@ impl<A: Application> Thread<A> {
         if self.shared.members.get(DIVERGED) != Some(true) {
             return Ok(());
         }
-        if self.shared.compares_states {
+        if self.shared.settings.compares_states {
             let journal = self.machine.journal();
             journal
-                .map_or(Ok(()), |it| it.file.copy_to(&self.shared.directory.join(EVIDENCE)))
+                .map_or(Ok(()), |it| it.file.copy_to(&self.shared.settings.directory.join(EVIDENCE)))
                 .map_err(Error::store)?;
             self.replace_state(journal.map_or(0, |it| it.version), "its own has diverged")?;
         }
@@ -141,7 +146,7 @@ impl<A: Application> Thread<A> {
     /// Waits until a peer has supplied a state of at least this version. Returns `false` if there is no other member.
     pub(super) fn replace_state(&mut self, version: u32, reason: &str) -> Result<bool, Error> {
         self.answers.send();
-        self.shared.is_replacing.store(true, Relaxed);
+        self.shared.machine.is_replacing.store(true, Relaxed);
         loop {
             let peers = Vec::from_iter(self.shared.members.ids().into_iter().filter(|id| *id != self.shared.id));
             if peers.is_empty() {
@@ -198,7 +203,7 @@ impl<A: Application> Thread<A> {
                 Some(Err("the transfer of the snapshot was interrupted".into()))
             }
         });
-        let restored = restore(&mut self.machine, (index, tag), &self.shared.upgrades, &mut chunks);
+        let restored = restore(&mut self.machine, (index, tag), &self.shared.settings.upgrades, &mut chunks);
         match (restored, self.machine.applied()?) {
             (Ok(()), applied) if is_whole && applied == index.max(self.applied) => {
                 self.on_restored(applied);
@@ -217,7 +222,7 @@ impl<A: Application> Thread<A> {
         );
         self.advance_to(index);
         self.follow_runtime();
-        self.shared.subscribers.skip_to(index);
+        self.shared.machine.subscribers.skip_to(index);
         self.auditor.reset();
         Milestone::SnapshotRestored.reach();
     }

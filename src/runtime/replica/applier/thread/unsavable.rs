@@ -23,13 +23,13 @@ impl<A: Application> Thread<A> {
     }
 
     pub(super) fn poll_unsavable(&mut self) {
-        if self.shared.last_snapshot.failure().is_none() {
+        if self.shared.machine.last_snapshot.failure().is_none() {
             self.next_attempt = None;
         } else if *self.next_attempt.get_or_insert_with(|| Instant::now() + IDLE.get()) <= Instant::now() {
             self.try_snapshot();
         }
         let members = &self.shared.members;
-        let is_unsavable = self.shared.last_snapshot.failure().is_some();
+        let is_unsavable = self.shared.machine.last_snapshot.failure().is_some();
         if members.get(UNSAVABLE).unwrap_or(false) != is_unsavable {
             members.set(UNSAVABLE, is_unsavable);
             members.notify();

@@ -27,24 +27,25 @@ impl Progress {
 
 impl<A: Application> Thread<A> {
     pub(super) fn is_upgrading(&self) -> bool {
-        self.upgrade.participant.is_withdrawing() || *self.shared.version.borrow() < self.shared.upgrades.version()
+        self.upgrade.participant.is_withdrawing()
+            || *self.shared.driver.version.borrow() < self.shared.settings.upgrades.version()
     }
 
     pub(super) fn is_on_trial(&self) -> bool {
-        self.state_version() < self.shared.upgrades.version()
+        self.state_version() < self.shared.settings.upgrades.version()
     }
 
     /// Returns a checksum that is equal on replicas whose states must be equal.
     pub(super) fn state_format(&self) -> u32 {
-        let (version, upgrades) = (self.state_version(), &self.shared.upgrades);
+        let (version, upgrades) = (self.state_version(), &self.shared.settings.upgrades);
         let base = self.machine.journal().map(|journal| journal.base);
         let conversion = upgrades.converts_parts_of(version).then_some((upgrades.version(), base));
-        let format = (&self.shared.formats[&upgrades.version()].part, version, conversion);
+        let format = (&self.shared.settings.formats[&upgrades.version()].part, version, conversion);
         crc32fast::hash(&postcard::to_vec(&format).expect("it is plain data"))
     }
 
     fn state_version(&self) -> u32 {
-        self.machine.journal().map_or_else(|| *self.shared.version.borrow(), |journal| journal.version)
+        self.machine.journal().map_or_else(|| *self.shared.driver.version.borrow(), |journal| journal.version)
     }
 
     /// Returns the version that governs the next command, which has this one. Commit 5302dc45 writes a new version
@@ -86,14 +87,15 @@ impl<A: Application> Thread<A> {
     }
 
     pub(super) fn poll_upgrade(&mut self) -> Result<(), Error> {
-        let view = self.shared.view.borrow().clone();
+        let view = self.shared.log.view.borrow().clone();
         // The versions and the base are current only once all committed work is done.
         if view.leader.is_none() || self.awaits_state() || !self.mailbox.deferred.is_empty() {
             return Ok(());
         }
         let base = self.machine.journal().filter(|_| self.is_on_trial()).map(|journal| journal.base);
         let Progress { participant, versions, last } = &self.upgrade;
-        let step = participant.next_step(versions, view.roster.version, base, self.shared.is_deployed.load(Relaxed));
+        let step =
+            participant.next_step(versions, view.roster.version, base, self.shared.driver.is_deployed.load(Relaxed));
         if let Some(step) = step.filter(|step| last.is_none_or(|(last, due)| last != *step || due <= Instant::now())) {
             self.take_step(step)?;
         }

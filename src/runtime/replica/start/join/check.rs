@@ -36,7 +36,7 @@ impl Description {
             founders: members.founders(),
             encoding: members.encoding(),
             program: members.announced(PROGRAM)?,
-            initial_state: fs::read(&shared.directory.join(INITIAL))
+            initial_state: fs::read(&shared.settings.directory.join(INITIAL))
                 .ok()
                 .filter(|file| file.len() <= MAX_INITIAL_STATE),
         })

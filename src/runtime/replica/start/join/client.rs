@@ -81,7 +81,7 @@ pub(crate) async fn watch(options: &Options, shared: &Shared) -> Option<Error> {
         sleep(4 * RETRY.get()).await;
         let was_admitted = members.is_admitted();
         // A replica that has been a current member in this run hears of a later removal from its peers.
-        if was_admitted && shared.view.borrow().leader.is_some() {
+        if was_admitted && shared.log.view.borrow().leader.is_some() {
             return None;
         }
         let Ok(membership) = request(options, Request::Read).await else { continue };

@@ -80,7 +80,7 @@ async fn serve(replica: &Replica<(), ()>, request: Request) -> Result<Membership
 
 /// Chooses the ID. The error is [`Error::Invalid`] if there is none until the operator acts.
 fn command_for(shared: &Shared, join: Join) -> Result<Command, Error> {
-    let view = shared.view.borrow().clone();
+    let view = shared.log.view.borrow().clone();
     // The ID must be free in the version that the join names, even if the command then has no effect.
     if join.version != view.roster.version {
         return Err(Error::Unavailable("the members have changed meanwhile".into()));
@@ -111,7 +111,7 @@ fn objection(replica: &Replica<(), ()>, join: &Join) -> Option<String> {
 }
 
 fn membership(shared: &Shared) -> Membership {
-    let (view, founders) = (shared.view.borrow().clone(), shared.members.founders());
+    let (view, founders) = (shared.log.view.borrow().clone(), shared.members.founders());
     let mut addresses = view.roster.addresses().applied_to(&shared.members.list().1);
     addresses.truncate(view.roster.next_id());
     let has_started = |&id: &usize| {
