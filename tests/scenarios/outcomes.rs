@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use synod::runtime::scenario::Report;
 
 /// Each reason, with its outcomes.
-const EXCUSED: [(&str, &[&str]); 6] = [
+const EXCUSED: [(&str, &[&str]); 7] = [
     (
         "The machine of the locks has no code of the application, which could be made to differ.",
         &[
@@ -30,6 +30,7 @@ const EXCUSED: [(&str, &[&str]); 6] = [
         ],
     ),
     ("The queries of a scenario can always be encoded.", &["Read: Invalid", "ReadStale: Invalid"]),
+    ("A gap: it needs rings that differ for 20 s, while all nodes answer.", &["Keys: RingChanging"]),
     ("A gap: no release of the tests changes the type of its outputs.", &["ProposeWithKey: OutputLost"]),
     (
         "A gap: the call is rare, and so is a fault during it. Any change of the runtime can make the seeds miss it.",

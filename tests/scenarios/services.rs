@@ -31,7 +31,7 @@ pub fn scenario(seed: u64) -> Scenario {
         2 => Scenario::checkable(initial, command),
         3 | 4 => Scenario::on_disk(initial, command),
         5 => Scenario::or_set(value),
-        6 => Scenario::dynamo(command),
+        6 => Scenario::dynamo(if random.below(3) == 0 { sometimes_too_large } else { value }),
         7 => {
             let old = Scenario::in_memory(move || Narrow { chain: initial() }, move |number| narrow(command(number)));
             let new = Scenario::in_memory(move || Wide { urgent: 0, chain: initial() }, move |it| wide(command(it)));
@@ -62,6 +62,11 @@ fn medium(number: u64) -> (u64, String) {
 fn sometimes_large(number: u64) -> (u64, String) {
     let mut random = Random::new(number);
     if random.below(24) == 0 { command(number, random.below(300_000)) } else { tiny(number) }
+}
+
+/// Dynamo has the same limit as a replica.
+fn sometimes_too_large(number: u64) -> (u64, String) {
+    if Random::new(number).below(50) == 0 { command(number, COMMAND_LIMIT) } else { tiny(number) }
 }
 
 /// Some of these commands are too large.

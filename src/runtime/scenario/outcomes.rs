@@ -124,7 +124,7 @@ const DOCUMENTED: [(Call, &[Kind]); 22] = {
 const COMPLETE: [(Call, &[Kind]); 14] = {
     use Kind::*;
     [
-        (Call::Open, &[Invalid, Unavailable, LostState, Machine, Removed, Node]),
+        (Call::Open, &[Invalid, Unavailable, LostState, Machine, Node]),
         (Call::Shutdown, &[LostState, Machine, Diverged, Node]),
         (Call::CrdtEdit, &[Encoding, Suspended, NotAdmitted, Node]),
         (Call::CrdtRead, &[Suspended, NotAdmitted, Node]),
@@ -135,7 +135,7 @@ const COMPLETE: [(Call, &[Kind]); 14] = {
             Call::Put,
             &[Unavailable, Overloaded, ForeignContext, TooLarge, TooManySiblings, Suspended, NotAdmitted, Node],
         ),
-        (Call::Delete, &[Unavailable, Overloaded, ForeignContext, TooManySiblings, Suspended, NotAdmitted, Node]),
+        (Call::Delete, &[Unavailable, Overloaded, ForeignContext, Suspended, NotAdmitted, Node]),
         (Call::Keys, &[Unavailable, RingChanging, Suspended, NotAdmitted, Node]),
         (Call::Join, &[UnknownNode, Suspended, NotAdmitted, Node]),
         (Call::Leave, &[UnknownNode, TooFewMembers, Suspended, NotAdmitted, Node]),

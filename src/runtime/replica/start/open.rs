@@ -59,6 +59,8 @@ impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
     /// - [`Error::Invalid`] if the options are invalid, or the initial state or the [encoding](super::Upgrade) differs
     ///   from that of the directory, or a [changed `apply`](super::Upgrade#a-changed-apply) gives stored commands
     ///   another effect.
+    /// - [`Error::Unavailable`] if the replica must [join](super::Options::join_through), and no member has admitted it
+    ///   in time.
     /// - [`Error::LostState`] if the directory is incomplete, or is empty although a peer knows this replica.
     /// - [`Error::Machine`] if the machine fails, or its file is damaged.
     /// - [`Error::Node`] if the address is in use, or the directory is in use, damaged, or another replica's.

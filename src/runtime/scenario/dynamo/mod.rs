@@ -4,6 +4,7 @@ mod refusals;
 
 use super::cluster::Cluster;
 use super::mistakes::Mistake;
+use super::operator::Target;
 use super::outcomes::Call;
 use super::service::{Exit, Service, had_no_effect};
 use crate::event::Data;
@@ -176,10 +177,12 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Store<V> {
 
     async fn watch(cluster: &Arc<Cluster<Self>>, id: usize, node: &Self::Handle) -> Exit {
         let reason = node.stopped().await;
-        let caller = cluster.clone();
-        let node = node.clone();
-        cluster.start_client(async move { caller.call_stopped_node(id, &node).await });
+        cluster.call_stopped_node(id, node);
         reason.into()
+    }
+
+    async fn exercise(target: &mut Target<Self>) {
+        target.exercise_refusals().await;
     }
 
     async fn check_at_rest(cluster: &Cluster<Self>) {

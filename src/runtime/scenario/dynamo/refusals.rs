@@ -18,6 +18,31 @@ impl<V: Data + Serialize + DeserializeOwned> OnNodes for Store<V> {
         node.stopped()
     }
 
+    async fn ask(node: &Self::Handle) -> Result<(), Error> {
+        node.status().await.map(drop)
+    }
+
+    async fn call_all(cluster: &Cluster<Self>, id: usize, node: &Self::Handle, reason: Kind) {
+        // No client has written this value, so it counts as foreign if it is ever read.
+        let value = (cluster.service.value)(cluster.run.next_number());
+        let ready = async {
+            // A node that is suspended still belongs to its cluster.
+            if reason != Kind::Suspended {
+                cluster.refused_on_node(id, node, Call::DynamoReady, reason, async { Ok(node.ready().await?) }).await;
+            }
+        };
+        tokio::join!(
+            cluster.refused_on_node(id, node, Call::Get, reason, node.get(0)),
+            cluster.refused_on_node(id, node, Call::Put, reason, node.put(0, value, Context::default())),
+            cluster.refused_on_node(id, node, Call::Delete, reason, node.delete(0, Context::default())),
+            cluster.refused_on_node(id, node, Call::Keys, reason, node.keys()),
+            cluster.refused_on_node(id, node, Call::Join, reason, node.join(id)),
+            cluster.refused_on_node(id, node, Call::Leave, reason, node.leave(id)),
+            cluster.refused_on_node(id, node, Call::DynamoStatus, reason, node.status()),
+            ready,
+        );
+    }
+
     fn explain(cluster: &Cluster<Self>, refusal: &Refusal) -> Option<Kind> {
         let store = &cluster.service;
         let (kind, holds) = match *refusal {
@@ -64,19 +89,6 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Store<V>> {
             2 => self.refused_on_node(id, node, Call::Join, Kind::UnknownNode, node.join(NODES)).await,
             _ => self.refused_on_node(id, node, Call::Leave, Kind::UnknownNode, node.leave(NODES)).await,
         }
-    }
-
-    /// Every call on a node that has stopped must fail.
-    pub(super) async fn call_stopped_node(&self, id: usize, node: &Client<usize, V>) {
-        let value = (self.service.value)(self.run.next_number());
-        self.refused_on_node(id, node, Call::Get, Kind::Node, node.get(0)).await;
-        self.refused_on_node(id, node, Call::Put, Kind::Node, node.put(0, value, Context::default())).await;
-        self.refused_on_node(id, node, Call::Delete, Kind::Node, node.delete(0, Context::default())).await;
-        self.refused_on_node(id, node, Call::Keys, Kind::Node, node.keys()).await;
-        self.refused_on_node(id, node, Call::Join, Kind::Node, node.join(id)).await;
-        self.refused_on_node(id, node, Call::Leave, Kind::Node, node.leave(id)).await;
-        self.refused_on_node(id, node, Call::DynamoStatus, Kind::Node, node.status()).await;
-        self.refused_on_node(id, node, Call::DynamoReady, Kind::Node, async { Ok(node.ready().await?) }).await;
     }
 
     /// A ring that has no node to spare must keep all of them. No change of the members may be in progress.

@@ -144,6 +144,29 @@ impl<V: Data + Serialize + DeserializeOwned> OnNodes for Set<V> {
         on_replica!(replica, it => it.stopped().await)
     }
 
+    async fn ask(replica: &Self::Handle) -> Result<(), CallError<Refusal>> {
+        replica.read().await.map(drop)
+    }
+
+    async fn call_all(cluster: &Cluster<Self>, id: usize, replica: &Self::Handle, reason: Kind) {
+        let file = cluster.directory(id).with_file_name("backup");
+        let backup = async { on_replica!(replica, it => it.backup(file).await) };
+        let ready = async {
+            // A replica that is suspended still belongs to its cluster.
+            if reason != Kind::Suspended {
+                let ready = async { Ok(on_replica!(replica, it => it.ready().await)?) };
+                cluster.refused_on_node(id, replica, Call::CrdtReady, reason, ready).await;
+            }
+        };
+        tokio::join!(
+            // No client has added this element, so it counts as foreign if it is ever read.
+            cluster.refused_on_node(id, replica, Call::CrdtEdit, reason, replica.edit(cluster.new_element(), true)),
+            cluster.refused_on_node(id, replica, Call::CrdtRead, reason, replica.read()),
+            cluster.refused_on_node(id, replica, Call::CrdtBackup, reason, backup),
+            ready,
+        );
+    }
+
     /// A set takes every edit.
     fn explain(_: &Cluster<Self>, _: &Refusal) -> Option<Kind> {
         None
@@ -207,7 +230,7 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
             tokio::select! {
                 biased;
                 error = Self::stopped(replica) => {
-                    cluster.call_stopped_set(id, replica);
+                    cluster.call_stopped_node(id, replica);
                     return error.into();
                 }
                 Ok(()) = versions.changed() => {}
@@ -239,12 +262,17 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
         }
     }
 
+    async fn check_at_rest(cluster: &Cluster<Self>) {
+        let checked = cluster.check_late_removal().await;
+        cluster.run.check(checked.map_err(|error| format!("a call failed on a healthy cluster: {error}")));
+    }
+
     async fn back_up(target: &mut Target<Self>) {
         target.back_up_set().await;
     }
 
     async fn exercise(target: &mut Target<Self>) {
-        target.complete_deployment().await;
+        if target.one_in(2) { target.complete_deployment().await } else { target.exercise_refusals().await }
     }
 
     async fn call(cluster: &Cluster<Self>) {

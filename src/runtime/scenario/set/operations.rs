@@ -16,7 +16,6 @@ use crate::runtime::scenario::outcomes::{Call, Kind};
 use serde::{Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::time::timeout;
 
@@ -61,6 +60,16 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Set<V>> {
         }
     }
 
+    /// A removal takes only the additions that its read has seen. No other client may be running.
+    pub(super) async fn check_late_removal(&self) -> Result<(), String> {
+        let (id, replica) = self.pick().ok_or("no replica runs")?;
+        let value = (self.service.element)(self.run.next_number());
+        self.edit(id, &replica, Element::Plain(value.clone()), true, PROBE).await?;
+        replica.remove_too_late(value).await.map_err(|error| error.to_string())?;
+        // The read checks that the replica has the element, whose addition it has acknowledged.
+        self.read(id, &replica, PROBE).await.map(drop)
+    }
+
     /// Tries to add an element that the holdout could not read.
     pub(super) async fn try_novel_element(&self, id: usize, replica: &Handle<V>) {
         let knows_holdout = on_replica!(replica, it => it.status().peers.contains_key(&HOLDOUT));
@@ -71,22 +80,6 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Set<V>> {
         // If it is accepted, the element is foreign.
         let edit = self.refused_on_node(id, replica, Call::CrdtEdit, Kind::Encoding, replica.edit(element, true));
         let _ = timeout(self.run.deadline(), edit).await;
-    }
-
-    /// Every call on a replica that has stopped must fail.
-    pub(super) fn call_stopped_set(self: &Arc<Self>, id: usize, replica: &Handle<V>) {
-        let cluster = self.clone();
-        let replica = replica.clone();
-        self.start_client(async move {
-            let edit = replica.edit(cluster.new_element(), true);
-            cluster.refused_on_node(id, &replica, Call::CrdtEdit, Kind::Node, edit).await;
-            cluster.refused_on_node(id, &replica, Call::CrdtRead, Kind::Node, replica.read()).await;
-            let file = cluster.directory(id).with_file_name("backup");
-            let backup = async { on_replica!(&replica, it => it.backup(file).await) };
-            cluster.refused_on_node(id, &replica, Call::CrdtBackup, Kind::Node, backup).await;
-            let ready = async { Ok(on_replica!(&replica, it => it.ready().await)?) };
-            cluster.refused_on_node(id, &replica, Call::CrdtReady, Kind::Node, ready).await;
-        });
     }
 }
 

@@ -72,6 +72,14 @@ impl<V: Data + Serialize + DeserializeOwned> Handle<V> {
             (Handle::Next(replica), element) => edit(replica, element, adds).await,
         }
     }
+
+    /// Reads the set, adds an element again, and then removes it from what was read.
+    pub async fn remove_too_late(&self, value: V) -> Result<(), Error> {
+        match self {
+            Handle::First(replica) => remove_too_late(replica, FirstElement::Plain(value)).await,
+            Handle::Next(replica) => remove_too_late(replica, Element::Plain(value)).await,
+        }
+    }
 }
 
 async fn open<V, E: Data + Serialize + DeserializeOwned>(
@@ -92,4 +100,10 @@ async fn edit<E: Data>(replica: &Replica<OrSet<E>>, element: E, adds: bool) -> R
     } else {
         replica.edit_from(&replica.read().await?, Edit::Remove(element)).await
     }
+}
+
+async fn remove_too_late<E: Data>(replica: &Replica<OrSet<E>>, element: E) -> Result<(), Error> {
+    let read = replica.read().await?;
+    replica.add(element.clone()).await?;
+    replica.edit_from(&read, Edit::Remove(element)).await
 }
