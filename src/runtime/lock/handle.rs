@@ -40,6 +40,8 @@ impl<M: MemoryStateMachine> Replicated<M> {
     /// It does wait for flow control: if the machines of a majority are [8 MiB](Options::log_bytes) of commands behind
     /// the log, or the operations that its own machine has not reached are half of that.
     ///
+    /// An operation may overtake proposals that have not returned. If a release does, their token is no longer current.
+    ///
     /// An application that takes no lock writes nothing for locks, to its log or to its snapshots. A restored or
     /// recovered cluster revokes the leases that it finds before it grants one, and otherwise about half a second after
     /// it has a leader.

@@ -82,8 +82,8 @@ impl Applier {
             "only commands may be held back, because a merge keeps nothing else"
         );
         let is_contiguous = committed.first == self.committed + 1 && committed.image.is_none();
-        self.committed = committed.first + committed.commands.len() as u64 - 1;
-        let mut bytes: u64 = committed.commands.iter().map(|logged| logged.weight()).sum();
+        self.committed = committed.last();
+        let mut bytes: u64 = committed.commands.iter().map(|run| run.weight()).sum();
         if let Some((mut held, weight)) = self.held.take_if(|_| is_contiguous) {
             held.commands.append(&mut committed.commands);
             committed = Committed { first: held.first, image: held.image, commands: held.commands, ..committed };

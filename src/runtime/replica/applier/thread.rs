@@ -18,6 +18,7 @@ use super::spool;
 use crate::runtime::env::{self, Tunable, invariant, lock};
 use crate::runtime::replica::error::{Error, MachineError, catch_panic};
 use crate::runtime::replica::log::command::Logged;
+use crate::runtime::replica::log::run::Run;
 use crate::runtime::replica::log::transfer::Transfer;
 use crate::runtime::replica::machine::application::Application;
 use crate::runtime::replica::packs::pack::{Call, Pack};
@@ -174,6 +175,7 @@ impl<A: Application> Thread<A> {
     }
 
     fn on_committed(&mut self, committed: Committed) -> Result<(), Error> {
+        let last = committed.last();
         let Committed { first, image, commands, mut updates, mut proposals, reads, rooms, locks } = committed;
         self.follow_encoding();
         if let Some(numbering) = updates.numbering {
@@ -183,8 +185,7 @@ impl<A: Application> Thread<A> {
             (self.upgrade.versions, self.next_poll) = (versions, Instant::now());
         }
         // A machine on disk that has these commands already does not know their time.
-        let last_envelope = commands.last().and_then(|logged| logged.envelope.as_ref());
-        self.time = self.time.max(updates.time.unwrap_or(0)).max(last_envelope.map_or(0, |envelope| envelope.time));
+        self.time = self.time.max(updates.time.unwrap_or(0)).max(commands.last().map_or(0, Run::time));
         if let Some(image) = image.filter(|image| image.index > self.applied) {
             self.install(image).map_err(Error::machine)?;
         }
@@ -193,11 +194,10 @@ impl<A: Application> Thread<A> {
             let (applied, stored) = (self.applied, first - 1);
             return Err(Error::LostState(format!("its machine had stored {stored} commands, and now has {applied}")));
         }
-        let last = first + commands.len() as u64 - 1;
         // A retry in a session has the index of its first attempt.
         proposals.sort_by_key(|(index, _)| *index);
         let mut proposals = proposals.into_iter().flat_map(|(first, pack)| (first..).zip(pack.into_calls())).peekable();
-        for (index, Logged { envelope, command }) in (first..).zip(commands) {
+        for (index, Logged { envelope, command }) in (first..).zip(commands.iter().flat_map(Run::commands)) {
             while let Some((earlier, call)) = proposals.next_if(|(proposed, _)| *proposed < index) {
                 self.answer_retry(earlier, call);
             }

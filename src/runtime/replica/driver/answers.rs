@@ -48,7 +48,7 @@ impl Driver {
         match indication {
             Indication::Step { first, image, commands, answers, last_commands, updates } => {
                 let active = updates.versions.as_ref().map_or(0, |versions| versions.active());
-                let seen = commands.iter().map(|logged| logged.command.tag.version).fold(active, u32::max);
+                let seen = commands.iter().map(|run| run.version()).fold(active, u32::max);
                 let confirmed = updates.versions.as_ref().map_or(self.deployment.confirmed, |it| it.confirmed());
                 if seen > self.deployment.program.common_version || confirmed != self.deployment.confirmed {
                     self.deployment.confirmed = confirmed;

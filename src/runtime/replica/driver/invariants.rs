@@ -7,7 +7,7 @@ use crate::runtime::env::invariant;
 use crate::runtime::replica::log::command::Output;
 use crate::runtime::replica::log::engine::WINDOW;
 use crate::runtime::replica::shared::call::{Action, Committed};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 impl Driver {
     /// Holds after each step.
@@ -52,8 +52,16 @@ impl Driver {
             );
             return;
         };
-        let end = step.first + step.commands.len() as u64;
-        let command_at = |index: u64| step.commands.get(index.checked_sub(step.first)? as usize);
+        let end = step.last() + 1;
+        let found = match answer {
+            Indication::Applied { output: Output::Index(first), .. } => {
+                let runs = step.runs().skip_while(|(index, run)| index + run.count() <= *first);
+                let commands = runs.flat_map(|(index, run)| (index..).zip(run.commands()));
+                BTreeMap::from_iter(commands.skip_while(|(index, _)| index < first).take(pack.submitted().len()))
+            }
+            _ => BTreeMap::new(),
+        };
+        let command_at = |index: u64| found.get(&index);
         let fits = |slot, action: &mut Action| match (answer, &*action) {
             (Indication::Applied { output: Output::Index(first), .. }, Action::Propose(own) | Action::Lock(own)) => {
                 let found = pack.submitted().binary_search(&slot).ok().and_then(|it| command_at(first + it as u64));

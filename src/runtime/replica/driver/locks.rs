@@ -50,15 +50,17 @@ impl Locks {
         if let Some(numbering) = &step.updates.numbering {
             self.numbering.clone_from(numbering);
         }
-        for (position, logged) in (step.first..).zip(&step.commands) {
-            if let Some(Envelope { time, request: Request::Lock(operation) }) = &logged.envelope {
-                self.unapplied.push(Unapplied { position, time: *time, operation: operation.clone() });
-            } else if shared.settings.declared.has_only_locks && logged.has_command() {
+        let has_only_locks = shared.settings.declared.has_only_locks;
+        let runs = step.runs().filter(|(_, run)| run.has_locks() || has_only_locks);
+        for (position, logged) in runs.flat_map(|(first, run)| (first..).zip(run.commands())) {
+            if has_only_locks && logged.has_command() {
                 // In the log of an earlier release, the operations are commands of that machine.
                 self.gap = position;
+            } else if let Some(Envelope { time, request: Request::Lock(operation) }) = logged.envelope {
+                self.unapplied.push(Unapplied { position, time, operation });
             }
         }
-        self.committed = step.first + step.commands.len() as u64 - 1;
+        self.committed = step.last();
         let has_operations = !self.unapplied.is_empty();
         let is_current = self.advance(shared, false);
         if invariant::is_checked() && has_operations {

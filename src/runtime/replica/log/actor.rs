@@ -15,10 +15,11 @@
 //! many seconds.
 
 use super::clock_note::ClockNote;
-use super::command::{Command, Logged, Output};
+use super::command::{Command, Output};
 use super::engine::{Consensus, ELECTION_TIMEOUT, Load};
 use super::fence::{Fence, Holders, first_incarnation};
 use super::retries::LastCommands;
+use super::run::{self, Run};
 use super::stand_in::{Image, Updates};
 use super::transfer::Transfer;
 use crate::consensus::raft;
@@ -90,7 +91,7 @@ pub(crate) enum Indication {
         first: u64,
         /// The state before those commands, if the machine may lack it.
         image: Option<Image>,
-        commands: Vec<Logged>,
+        commands: Vec<Run>,
         answers: Vec<raft::Indication<Output>>,
         last_commands: LastCommands,
         updates: Updates,
@@ -348,7 +349,7 @@ impl<E: Consensus> Wrapper<E> {
         invariant!(machine.index >= state.indicated, "the committed command {} must not be undone", state.indicated);
         if machine.index > state.indicated || !answers.is_empty() || !machine.updates.is_empty() {
             let commands = machine.commands_after(state.indicated);
-            let first = machine.index + 1 - commands.len() as u64;
+            let first = machine.index + 1 - run::count(&commands);
             let image = machine.image.clone().filter(|image| image.index > state.indicated);
             let (last_commands, updates) = (machine.last_commands.clone(), std::mem::take(&mut machine.updates));
             out.indicate(id, Indication::Step { first, image, commands, answers, last_commands, updates });

@@ -1,6 +1,7 @@
 //! The entries of the log: the application's commands, and the replicas' own.
 
 use super::packed::Packed;
+use crate::runtime::env::invariant;
 use crate::runtime::replica::members::reuse::Reuse;
 use crate::runtime::replica::members::roster::{Join, Role};
 use crate::runtime::replica::values::encoding::Blob;
@@ -70,7 +71,7 @@ impl Command {
         match self {
             Command::Plain(bytes) | Command::Tagged(Tagged { bytes, .. }) => bytes.weight(),
             Command::Enveloped(envelope, command) => envelope.weight() + command.bytes.weight(),
-            Command::Pack(packed) => packed.weight(),
+            Command::Pack(packed) => packed.summary().weight,
             Command::Join(join) => (size_of::<Join>() + join.address.len()) as u64,
             Command::Reuse(reuse) => (size_of::<Reuse>() + reuse.address().map_or(0, str::len)) as u64,
             Command::Report(_) => size_of::<Report>() as u64,
@@ -97,6 +98,22 @@ impl Logged {
     /// The driver adds the time when it submits the command.
     pub fn enveloped(request: Request, command: Tagged) -> Self {
         Logged { envelope: Some(Envelope::new(request)), command }
+    }
+
+    /// Returns 0 if the command has no time.
+    pub fn time(&self) -> u64 {
+        self.envelope.as_ref().map_or(0, |envelope| envelope.time)
+    }
+
+    /// Gives a committed command its final time, which is at least the `previous` one, and returns that. After the
+    /// first envelope every command gets one, so that a machine on disk need not store the time.
+    pub fn raise_time(&mut self, previous: u64) -> u64 {
+        let time = previous.max(self.time());
+        invariant!(time > 0 || self.envelope.is_none(), "the envelope of a committed command must have a time");
+        if time > 0 {
+            self.set_time(time);
+        }
+        time
     }
 
     /// Sets the time, and gives the command an envelope if it has none.

@@ -13,6 +13,7 @@ pub mod figures;
 pub mod packed;
 pub mod promises;
 pub mod retries;
+pub mod run;
 pub mod stand_in;
 pub mod transfer;
 

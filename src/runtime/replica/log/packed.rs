@@ -10,6 +10,7 @@ use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::tagged::Tagged;
 use serde::{Deserialize, Serialize};
 use std::iter;
+use std::sync::Arc;
 
 /// The usual size of a head with a time.
 const HEAD_BYTES: usize = 16;
@@ -18,8 +19,33 @@ const HEAD_BYTES: usize = 16;
 #[serde(try_from = "Blob", into = "Blob")]
 pub(crate) struct Packed {
     buffer: Blob,
-    /// The sum of the weights of the commands, so that every limit counts them as it counts single ones.
-    weight: u64,
+    summary: Arc<Summary>,
+}
+
+/// What the node and the driver need to know about the commands, so that neither visits each.
+#[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Summary {
+    pub count: u64,
+    /// The sum of the weights, so that every limit counts the commands as it counts single ones.
+    pub weight: u64,
+    /// The latest time.
+    pub time: u64,
+    /// The highest version.
+    pub version: u32,
+    pub has_locks: bool,
+}
+
+impl Summary {
+    fn add(&mut self, head: &Head) {
+        self.count += 1;
+        self.weight += head.length as u64 + OVERHEAD;
+        self.version = self.version.max(head.tag.version);
+        if let Some(envelope) = &head.envelope {
+            self.weight += envelope.weight();
+            self.time = self.time.max(envelope.time);
+            self.has_locks |= envelope.is_lock();
+        }
+    }
 }
 
 #[derive(Serialize, Deserialize)]
@@ -34,20 +60,20 @@ impl Packed {
     pub fn of<'c>(commands: impl Iterator<Item = &'c Logged> + Clone) -> Self {
         let capacity = commands.clone().map(|logged| HEAD_BYTES + logged.command.bytes.bytes().len()).sum();
         let mut buffer = Vec::with_capacity(capacity);
-        let mut weight = 0;
+        let mut summary = Summary::default();
         for logged in commands {
             let Tagged { bytes, tag, session } = &logged.command;
             assert_eq!(*session, 0, "a command in a session needs an entry of its own");
             let head = Head { envelope: logged.envelope.clone(), tag: *tag, length: bytes.bytes().len() };
             buffer = postcard::serialize_with_flavor(&head, buffer).expect("it is plain data");
             buffer.extend_from_slice(bytes.bytes());
-            weight += logged.weight();
+            summary.add(&head);
         }
-        Packed { buffer: buffer[..].into(), weight }
+        Packed { buffer: buffer[..].into(), summary: summary.into() }
     }
 
-    pub fn weight(&self) -> u64 {
-        self.weight
+    pub fn summary(&self) -> &Summary {
+        &self.summary
     }
 
     pub fn commands(&self) -> impl Iterator<Item = Logged> {
@@ -79,9 +105,11 @@ impl TryFrom<Blob> for Packed {
     type Error = String;
 
     fn try_from(buffer: Blob) -> Result<Self, String> {
-        let weight_of = |head: Head| head.length as u64 + OVERHEAD + head.envelope.as_ref().map_or(0, Envelope::weight);
-        let weight = split(buffer.bytes()).map(|command| Ok(weight_of(command?.0))).sum::<Result<_, String>>()?;
-        Ok(Packed { buffer, weight })
+        let mut summary = Summary::default();
+        for command in split(buffer.bytes()) {
+            summary.add(&command?.0);
+        }
+        Ok(Packed { buffer, summary: summary.into() })
     }
 }
 
@@ -111,6 +139,7 @@ mod tests {
         let packed = Packed::of(commands.iter());
         assert_eq!(Vec::from_iter(packed.commands()), commands);
         let entry = Command::Pack(packed);
+        assert_eq!(entry.weight(), commands.iter().map(Logged::weight).sum::<u64>());
         assert_eq!(postcard::to_vec(&entry).unwrap(), STORED);
         assert_eq!(postcard::from_bytes::<Command>(&STORED).unwrap(), entry);
     }

@@ -2,7 +2,9 @@
 //! application's machine has not stored yet. That machine runs on [another thread](crate::runtime::replica::applier).
 
 use super::command::{Command, Logged, Output};
+use super::packed::Packed;
 use super::retries::LastCommands;
+use super::run::{self, Run};
 use crate::consensus::replicated_log::operations::fitting;
 use crate::consensus::replicated_log::{BATCH_BYTES, StateMachine};
 use crate::runtime::env::{Tunable, invariant};
@@ -74,7 +76,9 @@ pub(crate) struct StandIn {
     /// The state before the backlog, until the machine has stored it.
     pub image: Option<Image>,
     /// The last commands, until they are indicated and the machine has stored them.
-    backlog: VecDeque<Logged>,
+    backlog: VecDeque<Run>,
+    /// The number of those commands.
+    backlog_count: u64,
     pub backlog_bytes: u64,
     pub last_commands: LastCommands,
     pub versions: Arc<Versions>,
@@ -112,6 +116,7 @@ impl StandIn {
             must_jump: false,
             image: None,
             backlog,
+            backlog_count: 0,
             backlog_bytes: 0,
             last_commands: LastCommands::default(),
             versions: Arc::default(),
@@ -119,39 +124,64 @@ impl StandIn {
         }
     }
 
-    /// Returns the commands of the backlog after this index.
-    pub fn commands_after(&self, index: u64) -> Vec<Logged> {
-        let count = self.index.saturating_sub(index).min(self.backlog.len() as u64) as usize;
-        self.backlog.range(self.backlog.len() - count..).cloned().collect()
+    /// Returns the commands of the backlog after this index, which must not be within a pack.
+    pub fn commands_after(&self, index: u64) -> Vec<Run> {
+        let mut missing = self.index.saturating_sub(index);
+        let is_wanted = |run: &&Run| {
+            let is_wanted = missing > 0;
+            invariant!(!is_wanted || run.count() <= missing, "command {index} must not be within a pack");
+            missing = missing.saturating_sub(run.count());
+            is_wanted
+        };
+        let runs = self.backlog.iter().rev().take_while(is_wanted).count();
+        self.backlog.range(self.backlog.len() - runs..).cloned().collect()
     }
 
     /// Returns the application's commands in the backlog.
     pub fn application_commands(&self) -> Vec<Tagged> {
-        self.backlog.iter().filter(|logged| logged.has_command()).map(|logged| logged.command.clone()).collect()
+        self.backlog_commands().filter(Logged::has_command).map(|logged| logged.command).collect()
     }
 
     /// Returns the index of the last command before the backlog.
     pub fn released(&self) -> u64 {
-        self.index.saturating_sub(self.backlog.len() as u64)
+        self.index.saturating_sub(self.backlog_count)
     }
 
     /// Removes what a machine that has stored this index no longer needs.
     pub fn release(&mut self, index: u64) {
         self.image.take_if(|image| image.index <= index);
-        let count = (self.backlog.len() as u64).saturating_sub(self.index.saturating_sub(index)) as usize;
-        self.backlog_bytes -= self.backlog.drain(..count).map(|logged| logged.weight()).sum::<u64>();
-        if count > 0 {
-            self.check_invariants();
+        let kept = self.index.saturating_sub(index);
+        if self.backlog_count <= kept {
+            return;
         }
+        while let Some(surplus) = self.backlog_count.checked_sub(kept).filter(|surplus| *surplus > 0) {
+            let run = self.backlog.pop_front().expect("the backlog has these commands");
+            self.backlog_count -= run.count();
+            self.backlog_bytes -= run.weight();
+            // The machine may have flushed within a pack.
+            if surplus < run.count() {
+                for logged in Vec::from_iter(run.commands().skip(surplus as usize)).into_iter().rev() {
+                    self.backlog_count += 1;
+                    self.backlog_bytes += logged.weight();
+                    self.backlog.push_front(Run::One(logged));
+                }
+            }
+        }
+        self.check_invariants();
+    }
+
+    fn backlog_commands(&self) -> impl Iterator<Item = Logged> {
+        self.backlog.iter().flat_map(Run::commands)
     }
 
     fn check_invariants(&self) {
         invariant!(
-            self.backlog_bytes == self.backlog.iter().map(Logged::weight).sum::<u64>(),
+            self.backlog_bytes == self.backlog.iter().map(Run::weight).sum::<u64>(),
             "{} bytes must be the weight of the backlog",
             self.backlog_bytes
         );
-        invariant!(self.backlog.len() as u64 <= self.index, "the backlog must not exceed the {} commands", self.index);
+        invariant!(self.backlog_count == run::count(&self.backlog), "each command of the backlog must be counted");
+        invariant!(self.backlog_count <= self.index, "the backlog must not exceed the {} commands", self.index);
     }
 
     /// Returns whether these parts restore everything that is replicated.
@@ -159,38 +189,47 @@ impl StandIn {
         let mut restored = StandIn::new(self.is_on_disk, 0);
         restored.restore(parts.iter());
         restored.updates = self.updates.clone();
-        restored == *self
+        restored == StandIn { backlog: self.backlog_commands().map(Run::One).collect(), ..self.clone() }
     }
 
-    fn push(&mut self, logged: Logged) {
-        self.backlog_bytes += logged.weight();
-        self.backlog.push_back(logged);
+    fn push(&mut self, run: Run) {
+        self.backlog_count += run.count();
+        self.backlog_bytes += run.weight();
+        self.backlog.push_back(run);
     }
 
-    /// Gives a command its index and its final time. After the first envelope every command gets one, so that a machine
-    /// on disk need not store the time.
+    /// Gives the commands of a pack their indices, and returns the first.
+    fn commit_pack(&mut self, packed: &Packed) -> Output {
+        let first = self.index + 1;
+        if self.must_jump {
+            // The indices jump at one of the commands.
+            for logged in packed.commands() {
+                self.commit(logged);
+            }
+        } else {
+            let run = Run::Pack { packed: packed.clone(), earliest: self.time };
+            self.index += run.count();
+            self.time = run.time();
+            self.push(run);
+        }
+        Output::Index(first)
+    }
+
+    /// Gives a command its index and its final time.
     fn commit(&mut self, mut logged: Logged) -> Output {
         // A tick has no date, and no client sees its index.
         if self.must_jump && !logged.is_tick() {
             self.must_jump = false;
             // The replicated time may be that of the backup, which is the same at each restore.
-            self.numbering.jump(self.index, logged.envelope.as_ref().map_or(0, |envelope| envelope.time));
+            self.numbering.jump(self.index, logged.time());
             self.updates.numbering = Some(self.numbering.clone());
         }
         self.index += 1;
-        self.time = self.time.max(logged.envelope.as_ref().map_or(0, |envelope| envelope.time));
-        invariant!(
-            self.time > 0 || logged.envelope.is_none(),
-            "the envelope of command {} must have a time",
-            self.index
-        );
-        if self.time > 0 {
-            logged.set_time(self.time);
-        }
+        self.time = logged.raise_time(self.time);
         if logged.command.session > 0 {
             self.last_commands.record(self.index, &logged.command);
         }
-        self.push(logged);
+        self.push(Run::One(logged));
         Output::Index(self.index)
     }
 }
@@ -207,13 +246,7 @@ impl StateMachine for StandIn {
             Command::Enveloped(envelope, command) => {
                 self.commit(Logged { envelope: Some(Envelope::clone(envelope)), command: command.clone() })
             }
-            Command::Pack(packed) => {
-                let first = self.index + 1;
-                for logged in packed.commands() {
-                    self.commit(logged);
-                }
-                Output::Index(first)
-            }
+            Command::Pack(packed) => self.commit_pack(packed),
             Command::Join(join) => Output::Member(self.roster.joined(join).map(|new| self.roster = new.into())),
             Command::Report(report) => {
                 Arc::make_mut(&mut self.versions).apply(
@@ -259,7 +292,8 @@ impl StateMachine for StandIn {
     }
 
     fn snapshot(&self) -> Vec<Part> {
-        let (index, roster, mut backlog) = (self.index, self.roster.clone(), self.backlog.clone());
+        let (index, roster) = (self.index, self.roster.clone());
+        let mut backlog = VecDeque::from_iter(self.backlog_commands());
         let head = if self.is_on_disk {
             Part::Head(index, roster)
         } else {
@@ -312,9 +346,13 @@ impl StateMachine for StandIn {
                     self.updates.numbering = Some(numbering.clone());
                 }
                 Part::Chunk(chunk) => chunks.push(chunk.clone()),
-                Part::Backlog(commands) => commands.iter().for_each(|bytes| self.push(Tagged::plain(bytes).into())),
-                Part::TaggedBacklog(commands) => commands.iter().for_each(|command| self.push(command.clone().into())),
-                Part::LoggedBacklog(commands) => commands.iter().for_each(|logged| self.push(logged.clone())),
+                Part::Backlog(commands) => {
+                    commands.iter().for_each(|bytes| self.push(Run::One(Tagged::plain(bytes).into())))
+                }
+                Part::TaggedBacklog(commands) => {
+                    commands.iter().for_each(|command| self.push(Run::One(command.clone().into())))
+                }
+                Part::LoggedBacklog(commands) => commands.iter().for_each(|logged| self.push(Run::One(logged.clone()))),
                 Part::Time(time) => {
                     self.time = *time;
                     self.updates.time = Some(*time);
@@ -322,7 +360,7 @@ impl StateMachine for StandIn {
             }
         }
         self.last_commands = if has_image { LastCommands::default() } else { LastCommands::decode(&chunks) };
-        self.image = has_image.then(|| Image { index: self.index - self.backlog.len() as u64, chunks });
+        self.image = has_image.then(|| Image { index: self.released(), chunks });
         self.check_invariants();
     }
 }

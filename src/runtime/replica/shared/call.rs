@@ -2,6 +2,7 @@
 
 use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::log::command::{Command, Logged};
+use crate::runtime::replica::log::run::{self, Run};
 use crate::runtime::replica::log::stand_in::{Image, Updates};
 use crate::runtime::replica::log::transfer::Transfer;
 use crate::runtime::replica::machine::locks::table::Table;
@@ -165,7 +166,7 @@ pub(crate) struct Committed {
     /// The index of the first command.
     pub first: u64,
     pub image: Option<Image>,
-    pub commands: Vec<Logged>,
+    pub commands: Vec<Run>,
     pub updates: Updates,
     /// The packs that have proposed some of them, or earlier ones, each with the index of its first command.
     pub proposals: Vec<(u64, Pack)>,
@@ -178,6 +179,16 @@ pub(crate) struct Committed {
 }
 
 impl Committed {
+    /// Returns the index of the last command, or of the one before the step if it has none.
+    pub fn last(&self) -> u64 {
+        self.first + run::count(&self.commands) - 1
+    }
+
+    /// Returns each run with the index of its first command.
+    pub fn runs(&self) -> impl Iterator<Item = (u64, &Run)> {
+        self.commands.iter().scan(self.first, |next, run| Some((std::mem::replace(next, *next + run.count()), run)))
+    }
+
     /// Returns whether anything but the machine waits for the commands.
     pub fn is_awaited(&self) -> bool {
         !(self.proposals.is_empty() && self.reads.is_empty() && self.rooms.is_empty() && self.updates.is_empty())

@@ -11,6 +11,9 @@ use crate::runtime::replica::error::MachineError;
 use crate::service::idempotency::Tick;
 use serde::{Deserialize, Serialize};
 
+/// Enough room for the time and the numbers of most requests.
+const USUAL_BYTES: usize = 24;
+
 /// Its encoding is postcard, so variants may only be appended.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(crate) struct Envelope {
@@ -55,6 +58,10 @@ impl Envelope {
         matches!(self.request, Request::Plain | Request::Dated(_) | Request::Keyed(_) | Request::Session { .. })
     }
 
+    pub fn is_lock(&self) -> bool {
+        matches!(self.request, Request::Lock(_))
+    }
+
     /// Returns whether proposing the request again only repeats its answer.
     pub fn is_repeatable(&self) -> bool {
         matches!(self.request, Request::Dated(_) | Request::Keyed(_))
@@ -71,7 +78,9 @@ impl Envelope {
 
     /// Joins the envelope and an [embedded](Encoding::embed) command, for a journal or a transfer.
     pub fn wrap(&self, command: &[u8]) -> Vec<u8> {
-        let mut entry = postcard::serialize_with_flavor(self, vec![RUNTIME]).expect("it is plain data");
+        let mut entry = Vec::with_capacity(USUAL_BYTES + self.weight() as usize + command.len());
+        entry.push(RUNTIME);
+        entry = postcard::serialize_with_flavor(self, entry).expect("it is plain data");
         entry.extend_from_slice(command);
         entry
     }
