@@ -86,7 +86,11 @@ pub async fn serve(service: impl Service) -> Result<(), Error> {
     while let Some(line) = lines.recv().await {
         match line?.as_str() {
             "leader" => println!("{}", service.leader().map(|id| id.to_string()).unwrap_or_default()),
-            plan => println!("{}", run(&service, Plan::parse(plan)?).await?.to_line()),
+            plan => {
+                let report = run(&service, Plan::parse(plan)?).await?;
+                // A report fills the pipe, and this node must keep serving until the others have finished too.
+                tokio::task::spawn_blocking(move || println!("{}", report.to_line())).await?;
+            }
         }
     }
     Ok(())
