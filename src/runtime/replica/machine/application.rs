@@ -70,6 +70,10 @@ pub(crate) trait Application: Send + 'static {
 
     /// Returns the position of the last command. Only an [`Invocation`] has the application's index.
     fn applied(&self) -> Result<u64, MachineError>;
+
+    /// Must be called before the first command. It may take a snapshot of the initial state.
+    fn begin(&mut self) {}
+
     fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<Self::Output>, MachineError>;
     fn digest(&self) -> Result<Option<Digest>, MachineError>;
 

@@ -224,8 +224,12 @@ impl<S: State> Application for Journaled<S> {
         Ok(self.journal.index)
     }
 
+    fn begin(&mut self) {
+        self.with_journal(Journal::begin);
+    }
+
     fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<S::Output>, MachineError> {
-        self.with_journal(|journal, snapshot| journal.push(invocation.envelope, invocation.stored, snapshot));
+        self.journal.push(invocation.envelope, invocation.stored);
         self.whole.runtime.apply(&mut self.whole.state, invocation)
     }
 

@@ -158,12 +158,15 @@ impl Journal {
         self.pending.clear();
     }
 
-    /// Must be called before the command is applied.
-    pub fn push(&mut self, envelope: Option<&Envelope>, command: &[u8], snapshot: Snapshot<'_>) {
+    /// Must be called before the first command is applied.
+    pub fn begin(&mut self, snapshot: Snapshot<'_>) {
         if self.index == 0 && self.lengths.is_none() && !self.is_pinned() {
             // The file can then take commands even if no later state can be encoded. The next flush reports a failure.
             let _ = self.write_snapshot(snapshot);
         }
+    }
+
+    pub fn push(&mut self, envelope: Option<&Envelope>, command: &[u8]) {
         self.index += 1;
         match envelope {
             Some(envelope) => encoding::append(&mut self.pending, &envelope.wrap(command)),
@@ -349,7 +352,8 @@ mod tests {
         let snapshot_at = |index| {
             move |encoding| Ok(Box::new(encoding::chunks((1..=index).map(Ok::<u64, _>), 8, encoding)) as OwnedChunks)
         };
-        journal.push(None, &encoding::encode(&(journal.index + 1), Encoding::Cbor)?, &snapshot_at(journal.index));
+        journal.begin(&snapshot_at(journal.index));
+        journal.push(None, &encoding::encode(&(journal.index + 1), Encoding::Cbor)?);
         journal.flush(&snapshot_at(journal.index))?;
         let (header, mut reader) = journal.file.open()?.expect("it was flushed");
         let mut stored = encoding::parts(reader.chunks()).collect::<Result<Vec<_>, _>>()?;
@@ -370,9 +374,10 @@ mod tests {
             let snapshot =
                 |encoding| Ok(Box::new(encoding::chunks(iter::once(Ok::<u64, _>(0)), 8, encoding)) as OwnedChunks);
             let command = encoding::encode(&"x".repeat(1000), Encoding::Cbor).unwrap();
-            journal.push(None, &command, &snapshot);
+            journal.begin(&snapshot);
+            journal.push(None, &command);
             prepare(&mut journal);
-            (1..commands).for_each(|_| journal.push(None, &command, &snapshot));
+            (1..commands).for_each(|_| journal.push(None, &command));
             journal.flush(&snapshot).unwrap();
             (journal.base, fs::metadata(&journal.file.0).unwrap().len() / SECTOR)
         };

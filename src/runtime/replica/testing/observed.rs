@@ -328,6 +328,10 @@ impl<A: Application> Application for Observed<A> {
         self.machine.applied()
     }
 
+    fn begin(&mut self) {
+        self.machine.begin();
+    }
+
     fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<Output>, MachineError> {
         if !invocation.envelope.is_none_or(Envelope::has_command) {
             let effect = self.machine.apply(invocation)?;

@@ -20,6 +20,9 @@ impl<A: Application> Thread<A> {
         envelope: Option<&Envelope>,
         command: &Blob,
     ) -> Result<Effect<A::Output>, MachineError> {
+        if self.applied == 0 {
+            self.saving(A::begin);
+        }
         let has_command = envelope.is_none_or(Envelope::has_command);
         let current =
             if has_command { self.shared.settings.upgrades.command(tag, command)? } else { Cow::Borrowed(command) };
