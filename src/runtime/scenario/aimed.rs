@@ -97,7 +97,11 @@ impl<S: Service> Target<S> {
         faults.extend(if protocol == Protocol::Upgrade { [Fault::RollBack; 5].as_slice() } else { &[Fault::Wipe; 2] });
         self.set_traps(protocol, &faults);
         if protocol == Protocol::Replacement && self.cluster.service.is_orchestrated() {
-            self.set_traps(Protocol::Join, &faults);
+            // Few runs come here, and a join reaches each of its steps only once.
+            for milestone in Protocol::Join.steps() {
+                let fault = self.pick(&faults);
+                self.set_trap(*milestone, 0, fault);
+            }
         }
         match protocol {
             Protocol::Founding | Protocol::Restore => {}
@@ -142,9 +146,13 @@ impl<S: Service> Target<S> {
             let milestone = self.pick(protocol.steps());
             let fault = self.pick(faults);
             let passes = self.pick(&[0, 0, 0, 1, 2]);
-            let target = self.on(self.id);
-            self.cluster.start_step(target.strike(milestone, passes, fault));
+            self.set_trap(milestone, passes, fault);
         }
+    }
+
+    fn set_trap(&mut self, milestone: Milestone, passes: usize, fault: Fault) {
+        let target = self.on(self.id);
+        self.cluster.start_step(target.strike(milestone, passes, fault));
     }
 
     async fn strike(mut self, milestone: Milestone, passes: usize, fault: Fault) {
