@@ -2,7 +2,6 @@
 
 use crate::consensus::replicated_log::WINDOW;
 use crate::runtime::env::Tunable;
-use crate::runtime::replica::shared::call::Lane;
 
 const MAX_IN_FLIGHT: Tunable<u64> = Tunable::new("most bytes of calls", 8 << 20, 2 << 10..=1 << 20);
 const MIN_SPOOL: Tunable<u64> = Tunable::new("smallest spool", 8 << 20, 16 << 10..=1 << 20);
@@ -10,6 +9,18 @@ const MAX_GROWTH: Tunable<u64> = Tunable::new("largest journal growth", u64::MAX
 const PACK_BYTES: Tunable<u64> = Tunable::new("bytes in a pack", 256 << 10, 256..=64 << 10);
 const PACK_CALLS: Tunable<usize> = Tunable::new("calls in a pack", WINDOW / 4, 1..=64);
 const MIN_TRANSFER_ITEM: u64 = 4 << 10;
+
+/// Each lane has its own queue and its own room, so that a renewal never waits behind the application's calls.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Lane {
+    Locks,
+    Application,
+}
+
+impl Lane {
+    /// The driver serves them in this order.
+    pub const ALL: [Lane; 2] = [Lane::Locks, Lane::Application];
+}
 
 /// The bounds on memory, all of which follow from [`Options::log_bytes`](super::Options::log_bytes).
 #[derive(Clone, Copy, Debug)]

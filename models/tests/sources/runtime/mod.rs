@@ -28,7 +28,7 @@ const LAYERS: &[&[&str]] = &[
     &["replica::members"],
     &["replica::versions"],
     &["replica::log"],
-    &["replica::shared"],
+    &["replica::shared", "replica::packs"],
     &["replica::applier"],
     &["replica::driver"],
     &["replica::calls"],

@@ -2,9 +2,9 @@
 
 use super::Driver;
 use crate::runtime::replica::error::Error;
+use crate::runtime::replica::limits::Lane;
 use crate::runtime::replica::log::actor::Note;
 use crate::runtime::replica::packs::intake::OpenProposals;
-use crate::runtime::replica::shared::call::Lane;
 use crate::runtime::replica::versions::probe::Probe;
 use stateright::actor::Id;
 use tokio::time::Instant;

@@ -5,13 +5,14 @@ use super::{Driver, Round, Submission};
 use crate::consensus::raft;
 use crate::runtime::env::{Milestone, lock};
 use crate::runtime::host::Reconciler;
+use crate::runtime::replica::limits::Lane;
 use crate::runtime::replica::log::actor::Request;
 use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::log::engine::{View, WINDOW};
 use crate::runtime::replica::log::packed::Packed;
 use crate::runtime::replica::packs::intake::OpenProposals;
 use crate::runtime::replica::packs::pack::Pack;
-use crate::runtime::replica::shared::call::{Action, Lane};
+use crate::runtime::replica::shared::call::Action;
 use std::sync::LazyLock;
 
 type Batch = Vec<raft::Request<Command>>;

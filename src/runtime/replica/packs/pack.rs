@@ -2,7 +2,8 @@
 
 use super::intake::Intake;
 use super::slots::Slots;
-use crate::runtime::replica::shared::call::{Action, Kind, Lane, Reply, Task};
+use crate::runtime::replica::limits::Lane;
+use crate::runtime::replica::shared::call::{Action, Kind, Reply, Task};
 use std::sync::Arc;
 
 /// The calls that are still waiting when it is dropped fail once the replica has stopped.

@@ -1,6 +1,7 @@
 //! What a call asks for, and the messages between the driver and the machine's thread.
 
 use crate::runtime::replica::error::{Error, MachineError};
+use crate::runtime::replica::limits::Lane;
 use crate::runtime::replica::log::command::{Command, Logged};
 use crate::runtime::replica::log::run::{self, Run};
 use crate::runtime::replica::log::stand_in::{Image, Updates};
@@ -67,13 +68,6 @@ pub(crate) enum Kind {
     Local,
     Lock,
     LockRead,
-}
-
-/// Each lane has its own queue and its own room, so that a renewal never waits behind the application's calls.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Lane {
-    Locks,
-    Application,
 }
 
 /// Work for the machine's thread that leaves the state unchanged.
@@ -148,11 +142,6 @@ impl Kind {
     pub fn lane(self) -> Lane {
         if matches!(self, Kind::Lock | Kind::LockRead) { Lane::Locks } else { Lane::Application }
     }
-}
-
-impl Lane {
-    /// The driver serves them in this order.
-    pub const ALL: [Lane; 2] = [Lane::Locks, Lane::Application];
 }
 
 /// An output of the machine. Only its thread and the handles know the type.
