@@ -55,7 +55,8 @@ pub(crate) struct Applier {
 impl Applier {
     pub fn start<A: Application>(machine: A, shared: Arc<Shared>, driver: UnboundedSender<Input>) -> Self {
         let ((work, inbox), (end, ended)) = (env::thread::channel(), oneshot::channel());
-        let (applied, report) = (shared.machine.applied.load(Relaxed), driver.clone());
+        let applied = shared.machine.applied.load(Relaxed);
+        let report = driver.clone();
         shared.machine.subscribers.skip_to(applied);
         let mailbox = Mailbox::new(inbox, driver.clone(), shared.clone());
         let answers = Answers::new();

@@ -30,7 +30,8 @@ impl<C, O> Replica<C, O> {
         let export = Arc::new(Export::default());
         let (index, _) = self.call(Action::Read(Task::Export(export.clone()))).await?;
         let (version, types) = self.shared.settings.formats.last_key_value().expect("a program has a format");
-        let (id, log_index) = (env::random(), lock(&self.shared.log.figures).last_log_index);
+        let id = env::random();
+        let log_index = lock(&self.shared.log.figures).last_log_index;
         let time = export.time.load(Relaxed);
         let numbering = lock(&self.shared.machine.numbering).clone();
         let position = numbering.position(index);

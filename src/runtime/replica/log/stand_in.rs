@@ -292,7 +292,8 @@ impl StateMachine for StandIn {
     }
 
     fn snapshot(&self) -> Vec<Part> {
-        let (index, roster) = (self.index, self.roster.clone());
+        let index = self.index;
+        let roster = self.roster.clone();
         let mut backlog = VecDeque::from_iter(self.backlog_commands());
         let head = if self.is_on_disk {
             Part::Head(index, roster)

@@ -138,7 +138,8 @@ impl Shared {
 
     /// Returns the error of a call that has timed out.
     pub fn unavailable(&self) -> Error {
-        let (awaited, view) = (self.members.awaited(), self.log.view.borrow().clone());
+        let awaited = self.members.awaited();
+        let view = self.log.view.borrow().clone();
         let obstacle = lock(&self.obstacle).clone().filter(|(noted, _)| noted.elapsed() < self.settings.timeout);
         Error::Unavailable(if self.members.is_removed(self.id) {
             Error::Removed.to_string()

@@ -81,7 +81,8 @@ impl Reporter {
         // The numbering is read last, since it changes before the position that needs it.
         let applied = shared.machine.applied.load(Relaxed);
         let applied_index = lock(&shared.machine.numbering).index(applied);
-        let (view, figures) = (shared.log.view.borrow().clone(), lock(&shared.log.figures));
+        let view = shared.log.view.borrow().clone();
+        let figures = lock(&shared.log.figures);
         let last = figures.last_log_index;
         let others = figures.matched.iter().filter(|(id, _)| *id != shared.id.into());
         let is_learner = figures.role == Role::Follower && !view.configuration.voters().contains(shared.id.into());

@@ -223,7 +223,8 @@ fn builder<E: Consensus>(
     initial: Readiness,
     views: watch::Sender<View>,
 ) -> Builder<Wrapper<E>> {
-    let (founders, figures) = (shared.members.founders(), shared.log.figures.clone());
+    let founders = shared.members.founders();
+    let figures = shared.log.figures.clone();
     let engine = E::create(StandIn::new(is_on_disk, founders), founders, *limits);
     let generation = shared.members.generation();
     Node::builder(Wrapper { engine, is_on_disk, initial, generation, backlog_limit: limits.in_flight() })

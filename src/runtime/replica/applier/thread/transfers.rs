@@ -61,7 +61,8 @@ impl<A: Application> Thread<A> {
             return Ok(Source { index, version, chunks, commands: journal.commands_after(index)? });
         }
         // A machine on disk can serve an old program if its parts are unchanged.
-        let (upgrades, common) = (&self.shared.settings.upgrades, *self.shared.driver.version.borrow());
+        let upgrades = &self.shared.settings.upgrades;
+        let common = *self.shared.driver.version.borrow();
         let version = if A::IS_ON_DISK && !upgrades.converts_parts_of(common) { common } else { upgrades.version() };
         let encoding = self.shared.members.encoding();
         let chunks = self.saving(|machine| machine.snapshot(size, encoding))?;

@@ -37,7 +37,8 @@ impl<A: Application> Thread<A> {
 
     /// Returns a checksum that is equal on replicas whose states must be equal.
     pub(super) fn state_format(&self) -> u32 {
-        let (version, upgrades) = (self.state_version(), &self.shared.settings.upgrades);
+        let version = self.state_version();
+        let upgrades = &self.shared.settings.upgrades;
         let base = self.machine.journal().map(|journal| journal.base);
         let conversion = upgrades.converts_parts_of(version).then_some((upgrades.version(), base));
         let format = (&self.shared.settings.formats[&upgrades.version()].part, version, conversion);

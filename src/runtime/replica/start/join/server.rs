@@ -111,7 +111,8 @@ fn objection(replica: &Replica<(), ()>, join: &Join) -> Option<String> {
 }
 
 fn membership(shared: &Shared) -> Membership {
-    let (view, founders) = (shared.log.view.borrow().clone(), shared.members.founders());
+    let view = shared.log.view.borrow().clone();
+    let founders = shared.members.founders();
     let mut addresses = view.roster.addresses().applied_to(&shared.members.list().1);
     addresses.truncate(view.roster.next_id());
     let has_started = |&id: &usize| {
