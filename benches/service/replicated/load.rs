@@ -21,16 +21,19 @@ pub struct Plan {
     pub keys: u64,
     /// A command puts a value of this many bytes under a random key.
     pub value_bytes: usize,
+    /// Whether each command has an idempotency key of its own.
+    pub is_idempotent: bool,
 }
 
 impl Plan {
     pub fn to_line(self) -> String {
-        let Plan { clients, duration, pause, read_percent, keys, value_bytes } = self;
-        format!("{clients} {} {} {read_percent} {keys} {value_bytes}", duration.as_millis(), pause.as_millis())
+        let Plan { clients, duration, pause, read_percent, keys, value_bytes, is_idempotent } = self;
+        let times = format!("{} {}", duration.as_millis(), pause.as_millis());
+        format!("{clients} {times} {read_percent} {keys} {value_bytes} {}", u8::from(is_idempotent))
     }
 
     pub fn parse(line: &str) -> Result<Self, Error> {
-        let [clients, duration, pause, read_percent, keys, value_bytes] = numbers(line)?[..] else {
+        let [clients, duration, pause, read_percent, keys, value_bytes, is_idempotent] = numbers(line)?[..] else {
             return Err("invalid plan".into());
         };
         Ok(Plan {
@@ -40,6 +43,7 @@ impl Plan {
             read_percent: read_percent.try_into()?,
             keys,
             value_bytes: value_bytes.try_into()?,
+            is_idempotent: is_idempotent == 1,
         })
     }
 }
@@ -75,7 +79,7 @@ fn numbers(line: &str) -> Result<Vec<u64>, Error> {
 /// A node, as its clients see it.
 pub trait Service: Clone + Send + Sync + 'static {
     fn leader(&self) -> Option<usize>;
-    fn put(&self, put: Put) -> impl Future<Output = Result<(), Error>> + Send;
+    fn put(&self, put: Put, idempotency_key: Option<u128>) -> impl Future<Output = Result<(), Error>> + Send;
     fn read(&self, key: u64) -> impl Future<Output = Result<(), Error>> + Send;
 }
 
@@ -123,7 +127,8 @@ async fn client(service: impl Service, plan: Plan, started: Instant) -> Result<R
         if is_read {
             service.read(key).await?;
         } else {
-            service.put((key, "x".repeat(plan.value_bytes))).await?;
+            let idempotency_key = plan.is_idempotent.then(|| random.u128(..));
+            service.put((key, "x".repeat(plan.value_bytes)), idempotency_key).await?;
         }
         let ended = Instant::now();
         report.calls += 1;

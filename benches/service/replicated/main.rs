@@ -50,10 +50,10 @@ impl Side {
     }
 
     fn supports(self, arguments: &Arguments) -> bool {
-        let only_writes = arguments.read_percent == 0;
+        let is_plain = arguments.read_percent == 0 && !arguments.idempotent;
         match self {
-            Side::Floor => only_writes && !arguments.all_nodes && arguments.pause_ms == 0,
-            Side::RaftRs | Side::RaftRsPacked | Side::RaftRsPipelined => only_writes,
+            Side::Floor => is_plain && !arguments.all_nodes && arguments.pause_ms == 0,
+            Side::RaftRs | Side::RaftRsPacked | Side::RaftRsPipelined => is_plain,
             Side::Synod => true,
         }
     }
@@ -83,6 +83,9 @@ struct Arguments {
     /// Number of keys that the commands overwrite, which decides the size of the state
     #[arg(long, value_name = "N", default_value_t = 1000, value_parser = clap::value_parser!(u64).range(1..))]
     keys: u64,
+    /// Give each command an idempotency key
+    #[arg(long)]
+    idempotent: bool,
     /// Delay each sync by this many milliseconds, and report latency in syncs; needs strace
     #[arg(long, value_name = "MS", value_parser = clap::value_parser!(u64).range(1..=400))]
     sync_ms: Option<u64>,
@@ -156,6 +159,7 @@ fn compare(arguments: &Arguments) -> Result<(), Error> {
             read_percent: arguments.read_percent,
             keys: arguments.keys,
             value_bytes,
+            is_idempotent: arguments.idempotent,
         };
         let mut results = vec![Vec::new(); sides.len()];
         for _ in 0..arguments.rounds.get() {

@@ -3,7 +3,7 @@
 use crate::Node;
 use crate::load::{self, Put, Service};
 use std::collections::HashMap;
-use synod::runtime::replica::{MemoryStateMachine, Options, Replicated};
+use synod::runtime::replica::{MemoryStateMachine, Options, OutputCodec, Replicated};
 use synod_service_bench::Error;
 
 #[derive(Default, serde::Serialize, serde::Deserialize)]
@@ -14,6 +14,8 @@ impl MemoryStateMachine for Map {
     type Output = ();
     type Query = u64;
     type Answer = bool;
+
+    const OUTPUTS: OutputCodec<()> = OutputCodec::serde();
 
     fn apply(&mut self, _: u64, (key, value): Put) {
         self.0.insert(key, value);
@@ -32,8 +34,11 @@ impl Service for Client {
         self.0.leader()
     }
 
-    async fn put(&self, put: Put) -> Result<(), Error> {
-        Ok(self.0.propose(put).await.map(drop)?)
+    async fn put(&self, put: Put, idempotency_key: Option<u128>) -> Result<(), Error> {
+        match idempotency_key {
+            Some(key) => Ok(self.0.propose_with_key(key.to_le_bytes(), put).await?),
+            None => Ok(self.0.propose(put).await?),
+        }
     }
 
     async fn read(&self, key: u64) -> Result<(), Error> {

@@ -46,7 +46,7 @@ impl Service for Client {
         self.leader.load(Relaxed).checked_sub(1)
     }
 
-    async fn put(&self, put: Put) -> Result<(), Error> {
+    async fn put(&self, put: Put, _: Option<u128>) -> Result<(), Error> {
         let (reply, answer) = oneshot::channel();
         self.calls.send((postcard::to_vec(&put)?, reply))?;
         Ok(answer.await?)
