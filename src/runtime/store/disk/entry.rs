@@ -8,8 +8,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt::Display;
 
-/// The maximum record body, in bytes. The database gives each large record its own allocation, whose size is a power of
-/// two and which is held in memory at once. This length just fills 256 KiB.
+/// The longest body of a record that is written for the database, in bytes. That gives each large record its own
+/// allocation, whose size is a power of two and which is held in memory at once. This length just fills 256 KiB.
 pub(super) const LONGEST: usize = (1 << 18) - 64;
 
 /// The length at which an entry is split. A reader accepts parts of any length.
@@ -57,7 +57,7 @@ impl Extent {
     /// Returns the next entry.
     pub fn next(&self, kind: Kind, incarnation: u64, body: impl Serialize) -> Result<Entry, Fault> {
         let body = encode(&body)?;
-        Ok(Entry { first: self.last + 1, kind, incarnation, body })
+        Ok(Entry { first: self.last + 1, kind, incarnation, body, part: PART.get() })
     }
 
     /// Returns the extent after this entry.
@@ -81,6 +81,8 @@ pub(super) struct Entry {
     kind: Kind,
     incarnation: u64,
     body: Vec<u8>,
+    /// The length at which the body is split into records.
+    part: usize,
 }
 
 impl Entry {
@@ -92,6 +94,16 @@ impl Entry {
     /// Returns the entry with another body.
     pub fn with_body(self, body: Vec<u8>) -> Self {
         Entry { body, ..self }
+    }
+
+    /// Returns the entry as a single record, if it has at most this many bytes.
+    pub fn unsplit_up_to(self, bytes: usize) -> Self {
+        if self.body.len() <= bytes { Entry { part: self.part.max(bytes), ..self } } else { self }
+    }
+
+    /// Returns the entry in records that suit the database.
+    pub fn split(self) -> Self {
+        Entry { part: PART.get(), ..self }
     }
 
     /// Returns whether the entry has a whole value.
@@ -106,7 +118,7 @@ impl Entry {
 
     /// Returns the number of records before the last.
     fn parts(&self) -> usize {
-        self.body.len().saturating_sub(1) / PART.get()
+        self.body.len().saturating_sub(1) / self.part
     }
 
     /// Returns the number of the last record.
@@ -116,8 +128,8 @@ impl Entry {
 
     /// Returns the records of the entry.
     pub fn records(&self) -> impl Iterator<Item = Sealed> {
-        let (parts, rest) = self.body.split_at(self.parts() * PART.get());
-        let bodies = parts.chunks(PART.get()).map(|part| (Kind::Part, part)).chain([(self.kind, rest)]);
+        let (parts, rest) = self.body.split_at(self.parts() * self.part);
+        let bodies = parts.chunks(self.part).map(|part| (Kind::Part, part)).chain([(self.kind, rest)]);
         let numbered = (self.first..=self.last()).zip(bodies);
         numbered.map(|(number, (kind, body))| Sealed::new(number, kind, self.incarnation, body))
     }

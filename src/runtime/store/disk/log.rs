@@ -221,6 +221,12 @@ impl Log {
         self.length.min(new_length())
     }
 
+    /// Returns the bytes up to which a long entry goes to the log too. It is not split, because a crash could otherwise
+    /// leave a later record without an earlier one.
+    pub fn longest_body(&self) -> usize {
+        self.unit().min(self.length / 4) as usize
+    }
+
     /// Returns whether a checkpoint is due.
     pub fn is_long(&self) -> bool {
         self.free() < self.unit() / 4

@@ -44,10 +44,10 @@
 //! storage: it writes the database's pages and the unacknowledged record of the log again, syncs them, and verifies
 //! the result. Either all of that reaches the disk, or the call fails and the next one repeats the repair.
 //!
-//! **Cost.** A save appends its entry to the log and waits for one `fsync`. An entry above 256 KiB goes to the database
-//! instead, with redb's one-phase commit. (Its two-phase commit needs two `fsync`s, and only protects against an
-//! attacker who chooses the values, crashes the machine and controls the order of its writes.) Each doubling of the
-//! database's file takes one more `fsync`, and opening and closing take a few.
+//! **Cost.** A save appends its entry to the log and waits for one `fsync`. An entry above 4 MiB or a quarter of the
+//! log goes to the database instead, with redb's one-phase commit. (Its two-phase commit needs two `fsync`s, and only
+//! protects against an attacker who chooses the values, crashes the machine and controls the order of its writes.) Each
+//! doubling of the database's file takes one more `fsync`, and opening and closing take a few.
 //!
 //! An entry stays in the log until a later value supersedes it. When the log is full, its oldest entries are copied to
 //! the database [between saves](Store::catch_up). The log has 4 MiB until it fills up with entries that average at

@@ -37,10 +37,11 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// Writes an entry durably: to the log if it qualifies, and otherwise to the database.
     fn write(&mut self, database: &Database, entry: Entry) -> Result<(), Fault> {
         self.ahead += entry.body().len();
+        let entry = entry.unsplit_up_to(self.log.as_ref().map_or(0, Log::longest_body));
         if !self.append(&entry)? {
             // A whole value supersedes the records of the log.
             let count = if entry.is_whole() { 0 } else { self.due_with_commit() };
-            return self.write_through(database, count, &entry);
+            return self.write_through(database, count, &entry.split());
         }
         invariant!(is_synced(&self.directory.join(medium::LOG_FILE)), "record {} is not synced", entry.first);
         self.extent = self.extent.with(&entry);
