@@ -8,6 +8,7 @@ use super::Members;
 use super::decisions::Credentials;
 use super::record::{Record, Stage};
 use crate::runtime::env;
+use crate::runtime::transport::address::port_of;
 use serde::{Deserialize, Serialize};
 
 const INIT: &str = "to found a new cluster, call synod::runtime::init once, on the directory of one founder. If the \
@@ -124,8 +125,13 @@ impl Members {
     /// Returns whether this node must listen for members of an existing cluster before it founds one. That guarantees
     /// nothing, but it often turns a mistake into a refusal or a join.
     pub(in crate::runtime) fn must_listen(&self) -> bool {
+        let addresses = self.peer_addresses();
+        // With port 0, no member can know where this node listens.
+        if addresses.get(self.id()).is_some_and(|own| port_of(own) == Some(0)) {
+            return false;
+        }
         if self.has_no_founders {
-            return self.peer_addresses().iter().filter(|address| !address.is_empty()).count() > 1;
+            return addresses.iter().filter(|address| !address.is_empty()).count() > 1;
         }
         let has_permit = self.live().has_permit;
         !has_permit && !self.admission().awaits_invitation()

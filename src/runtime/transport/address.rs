@@ -12,6 +12,11 @@ pub(in crate::runtime) fn is_address(text: &str) -> bool {
     is_host && port.parse::<u16>().is_ok()
 }
 
+/// Returns the port of `host:port`.
+pub(in crate::runtime) fn port_of(address: &str) -> Option<u16> {
+    address.rsplit_once(':')?.1.parse().ok()
+}
+
 /// Returns the reason why `text` is not a valid `host:port` address, or `None` if it is valid.
 pub fn no_address(text: &str) -> Option<String> {
     if is_address(text) {
