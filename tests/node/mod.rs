@@ -31,7 +31,14 @@ mod record;
 mod sealed;
 mod shutdown;
 mod tcp;
+mod threads;
 mod timers;
 mod wire;
 
+use synod::runtime::replica::Sandbox;
 use synod_test_support::wait::{soon, until};
+
+/// Runs the start of a node on a simulated machine, so that the node follows the test's paused clock.
+async fn in_sandbox<T: Send + 'static>(start: impl Future<Output = T> + Send + 'static) -> T {
+    Sandbox::new(1).run(0, start).await
+}

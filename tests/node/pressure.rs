@@ -3,7 +3,7 @@
 use super::kept::Kept;
 use super::puppet::{Do, Puppet, Said, spawn_request};
 use super::wire::Wire;
-use super::{soon, until};
+use super::{in_sandbox, soon, until};
 use std::borrow::Cow;
 use std::num::NonZeroUsize;
 use synod::event::{Emit, Event};
@@ -127,7 +127,7 @@ impl Actor for Echo {
 async fn a_flood_is_deferred_in_order_while_other_peers_are_served() {
     let wire = Wire::new();
     let builder = Node::builder(Echo).processes(3).transport(wire.clone()).store(Kept::new().store());
-    let _node = builder.throttle_peers().start().await.unwrap();
+    let _node = in_sandbox(builder.throttle_peers().start()).await.unwrap();
     for number in 0..12_000 {
         wire.arrives(1, number).await;
     }

@@ -1,16 +1,17 @@
-//! Timers, on tokio's paused clock.
+//! Timers, on tokio's paused clock, which a node follows in a sandbox.
 
 use super::kept::Kept;
 use super::puppet::{Do, Puppet, Said};
-use super::soon;
 use super::wire::Wire;
+use super::{in_sandbox, soon};
 use std::time::Duration;
 use synod::runtime::node::Indications;
 use synod::runtime::{Handle, Node};
 use tokio::time::Instant;
 
 async fn puppet(actor: Puppet) -> Handle<Vec<Do>, Said> {
-    Node::builder(actor).processes(1).transport(Wire::new()).store(Kept::new().store()).start().await.unwrap()
+    let node = Node::builder(actor).processes(1).transport(Wire::new()).store(Kept::new().store());
+    in_sandbox(node.start()).await.unwrap()
 }
 
 /// The next timer that fires, and how many milliseconds after `start`.
@@ -54,7 +55,7 @@ async fn rearming_or_cancelling_a_timer_discards_its_old_deadline() {
 async fn a_timer_that_is_due_can_still_be_cancelled() {
     let kept = Kept::new();
     let node = Node::builder(Puppet::default()).processes(1).transport(Wire::new()).store(kept.store());
-    let node = node.start().await.unwrap();
+    let node = in_sandbox(node.start()).await.unwrap();
     // In one batch: whatever is handled first, the timer fires before its cancellation or never.
     node.request(vec![Do::Arm(1, 10, 10)]).await.unwrap();
     node.request(vec![Do::Arm(1, 0, 0), Do::Cancel(1), Do::Say(1)]).await.unwrap();
@@ -88,7 +89,8 @@ async fn time_scale_and_durations_override_timer_lengths() {
     let node = Node::builder(Puppet::default()).processes(1).transport(Wire::new()).store(Kept::new().store());
     let special =
         |timer: &u8, range| if *timer == 2 { Duration::from_millis(7)..Duration::from_millis(7) } else { range };
-    let (node, start) = (node.time_scale(0.1).durations(special).start().await.unwrap(), Instant::now());
+    let node = in_sandbox(node.time_scale(0.1).durations(special).start()).await.unwrap();
+    let start = Instant::now();
     node.request(vec![Do::Arm(1, 1000, 1000), Do::Arm(2, 1000, 1000)]).await.unwrap();
     let mut told = node.indications();
     assert_eq!(fired(&mut told, start).await, (2, 7));
@@ -99,7 +101,8 @@ async fn time_scale_and_durations_override_timer_lengths() {
 async fn timer_durations_cover_their_range_and_depend_on_the_seed() {
     let times = async |seed: u64| {
         let node = Node::builder(Puppet::default()).processes(1).transport(Wire::new()).store(Kept::new().store());
-        let (node, start) = (node.seed(seed).start().await.unwrap(), Instant::now());
+        let node = in_sandbox(node.seed(seed).start()).await.unwrap();
+        let start = Instant::now();
         node.request((0..200).map(|timer| Do::Arm(timer, 100, 200)).collect()).await.unwrap();
         let mut told = node.indications();
         let mut times = Vec::new();

@@ -1,7 +1,7 @@
 //! Lazily created snapshot parts.
 //!
 //! Taking a snapshot is cheap regardless of the state's size: the snapshot shares the state machine's data, and the
-//! storage thread creates the parts one at a time as it writes them. The parts are the same whenever they are created,
+//! storage creates the parts one at a time as it writes them. The parts are the same whenever they are created,
 //! so they are compared, hashed and serialized like any list.
 
 use crate::rename::{Rename, Renaming};

@@ -14,6 +14,7 @@ pub(super) mod invariant;
 mod milestone;
 pub(super) mod net;
 pub(super) mod private;
+pub(super) mod reactor;
 pub(super) mod simulated;
 pub(super) mod stack;
 pub(super) mod thread;

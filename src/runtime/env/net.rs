@@ -42,6 +42,14 @@ impl TcpListener {
         }
     }
 
+    /// Lets the caller's runtime watch the port, instead of the one on which it was bound.
+    pub fn move_to_current_runtime(self) -> io::Result<Self> {
+        match self {
+            Socket::Real(listener) => net::TcpListener::from_std(listener.into_std()?).map(Socket::Real),
+            simulated => Ok(simulated),
+        }
+    }
+
     pub fn local_addr(&self) -> io::Result<SocketAddr> {
         forward!(self, listener => listener.local_addr())
     }

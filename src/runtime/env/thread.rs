@@ -4,7 +4,7 @@ use super::simulated::{Process, thread as simulated};
 use super::stack;
 use std::io;
 use std::sync::Arc;
-use std::sync::mpsc::{self, RecvError, RecvTimeoutError, SendError, TryRecvError};
+use std::sync::mpsc::{self, RecvTimeoutError, SendError, TryRecvError};
 use std::thread::{Builder, JoinHandle};
 use std::time::Duration;
 use tokio::sync::{Notify, oneshot};
@@ -102,15 +102,6 @@ impl<T> Sender<T> {
 }
 
 impl<T> Receiver<T> {
-    pub fn try_recv(&self) -> Result<T, TryRecvError> {
-        self.0.try_recv()
-    }
-
-    pub fn recv(&self) -> Result<T, RecvError> {
-        let Some(signal) = &self.1 else { return self.0.recv() };
-        simulated::block_on(self.next(signal)).flatten().ok_or(RecvError)
-    }
-
     pub fn recv_timeout(&self, limit: Duration) -> Result<T, RecvTimeoutError> {
         let Some(signal) = &self.1 else { return self.0.recv_timeout(limit) };
         match simulated::block_on(timeout(limit, self.next(signal))) {

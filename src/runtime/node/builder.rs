@@ -159,7 +159,7 @@ impl<A: Module, T, S> Builder<A, T, S> {
         Builder { parts: self.parts, transport: Named(transport), store: self.store }
     }
 
-    /// Sets the node storage, which holds everything that must survive a crash. It runs on a dedicated thread.
+    /// Sets the node storage, which holds everything that must survive a crash. It runs on the node's thread.
     ///
     /// If the storage has an [owner](Store::owner), the owner's node ID must match. Its cluster name must match too,
     /// unless the configuration has the default name, `synod`. A [`Disk`](crate::runtime::store::Disk) on TCP gets a
@@ -320,10 +320,11 @@ impl<A: Module, T, S> Builder<A, T, S> {
 }
 
 impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T, S> {
-    /// Starts the node on the current tokio runtime: binds its port, reads its storage, and starts the process from its
-    /// saved value.
+    /// Starts the node on a thread of its own: binds its port, reads its storage, and starts the process from its saved
+    /// value.
     ///
-    /// The runtime must have its time driver enabled, and its I/O driver for TCP.
+    /// The current tokio runtime must have its time driver enabled, and its I/O driver for TCP. When that runtime shuts
+    /// down, the node stops as in a crash.
     ///
     /// # Errors
     ///
@@ -372,10 +373,10 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
             }
             _ => None,
         };
-        let thread = format!("synod-store-{}", config.id);
+        let thread = format!("synod-node-{}", config.id);
         let ledger = invariant::is_checked().then(|| Ledger::new(id, parts.early.clone(), parts.check_promise));
         let store = Reporting::new(store, ledger.as_ref());
-        let (committer, (incarnation, durable)) = Committer::start(thread, store, parts.save_timeout).await?;
+        let (committer, tasks, (incarnation, durable)) = Committer::start(thread, store, parts.save_timeout).await?;
         let mut identity = Identity { cluster: config.cluster.clone(), node: id, incarnation };
         let early = parts.early.map(|may_precede_save| Early { may_precede_save, durable: durable.clone() });
         let has_run = (counts_starts && incarnation > 1) || transport.knows_earlier_run(&config.cluster, id);
@@ -401,9 +402,11 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         if sole_run.is_some() {
             identity.incarnation = SoleRun::shortened(incarnation);
         }
-        let outbox = match transport.start(identity, peers.watched(), letters).await {
-            Ok(outbox) => outbox,
-            Err(error) => return committer.close().await.and(Err(Error::Transport(Arc::new(error)))),
+        let addresses = peers.watched();
+        let outbox = match tasks.run(async { transport.start(identity, addresses, letters).await }).await {
+            Some(Ok(outbox)) => outbox,
+            Some(Err(error)) => return committer.close().await.and(Err(Error::Transport(Arc::new(error)))),
+            None => return Err(Error::RuntimeEnded),
         };
         let (requests, asked) = mpsc::channel(bound(config.queues.requests));
         let indications = Arc::new(Queue::new(config.queues.indications.get()));
@@ -443,9 +446,9 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
             meters: Meters::new(&config.cluster, config.id),
         };
         let span = tracing::info_span!("node", cluster = %config.cluster, id = config.id, incarnation);
-        let ((result, running), run) =
-            (oneshot::channel(), Box::pin(run.run(supervisor, sole_run).instrument(span.clone())));
-        env::spawn(async move { result.send(env::catching(run).await) });
+        let (result, running) = oneshot::channel();
+        let run = Box::pin(run.run(supervisor, sole_run).instrument(span.clone()));
+        tasks.spawn(async move { result.send(env::catching(run).await) });
         let (ended, outcome) = watch::channel(None);
         let traffic = TrafficMeters::new(&config.cluster, config.id, counters.clone());
         env::spawn(watch_over(running, indications.clone(), traffic, ended).instrument(span));
@@ -465,6 +468,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
             trouble,
             recovery,
             counters,
+            tasks: tasks.downgrade(),
             host: host.map(|(members, _)| members),
             messages: Box::new(move || waiting.upgrade().map_or(0, |inbox| inbox.max_capacity() - inbox.capacity())),
         };

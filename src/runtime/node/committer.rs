@@ -1,4 +1,5 @@
-//! The commit thread, which makes batches durable so that no task blocks on the disk.
+//! The node's thread. It makes batches durable, and runs the node's tasks [in between](reactor): its sockets, its loop,
+//! and those that its handle adds.
 //!
 //! After a [transient](Store::may_pass) failure, the thread retries the same value until the save succeeds. Meanwhile
 //! the process is ahead of the disk, but no effect is released before it is durable, so a disk that is full for an hour
@@ -8,14 +9,15 @@
 use super::error::{Cause, Error};
 use super::suspension::{Failing, Trouble, Unresponsive};
 use crate::event::Module;
-use crate::runtime::env::{self, Tunable, thread};
+use crate::runtime::env::reactor::{self, Reactor, Tasks};
+use crate::runtime::env::{self, Tunable};
 use crate::runtime::record::Tape;
 use crate::runtime::store::Store;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
-use std::sync::mpsc::{RecvTimeoutError, TryRecvError};
-use std::thread::JoinHandle;
 use std::time::Duration;
 use synod_core::runtime::Batch;
+use tokio::sync::mpsc::{self, error::TryRecvError};
 use tokio::sync::{oneshot, watch};
 use tokio::time::{Instant, timeout};
 
@@ -33,15 +35,14 @@ const PAUSE_MAX: Tunable<Duration> = Tunable::new(
     Duration::from_millis(500)..=Duration::from_secs(4),
 );
 
-/// A store on a dedicated thread. When the committer is dropped, the thread exits after its current attempt.
+/// A store on the node's thread. When the committer is dropped, the store is closed after its current attempt.
 pub(super) struct Committer<A: Module> {
-    commits: thread::Sender<Commit<A>>,
+    commits: mpsc::UnboundedSender<Commit<A>>,
     trouble: watch::Sender<Trouble>,
     /// The time after which a store that has not responded counts as unresponsive.
     save_timeout: Option<Duration>,
-    thread: Option<JoinHandle<()>>,
-    /// Never sent: dropped when the store is closed.
-    closed: oneshot::Receiver<()>,
+    /// Reports that the store is closed, with its panic if it had one. `None` once that was received.
+    closed: Option<oneshot::Receiver<Result<(), Error>>>,
 }
 
 /// A batch that is to be made durable, and the channel on which it is returned then.
@@ -57,33 +58,33 @@ pub(super) type Work<A> = (Batch<A>, Option<Tape<A>>);
 pub(super) type Past<A> = (u64, Option<<A as stateright::actor::Actor>::Storage>);
 
 impl<A: Module> Committer<A> {
-    /// Moves the store to a thread and counts a start of the process.
+    /// Starts the node's thread with the store, and counts a start of the process.
     pub async fn start(
         name: String,
-        store: impl Store<A::Storage>,
+        mut store: impl Store<A::Storage>,
         save_timeout: Option<Duration>,
-    ) -> Result<(Self, Past<A>), Error> {
-        let (commits, work) = thread::channel();
+    ) -> Result<(Self, Tasks, Past<A>), Error> {
+        let (commits, mut work) = mpsc::unbounded_channel();
         let (started, start) = oneshot::channel();
         let (closing, closed) = oneshot::channel();
         let trouble = watch::Sender::new(None);
         let tell = trouble.clone();
-        let serve = move || {
-            // Declared before the store, so that the store can be reopened as soon as this is dropped.
-            let _closing: oneshot::Sender<()> = closing;
-            let mut store = store;
-            let past = store.start().map_err(failed);
-            if started.send(past).is_ok() {
-                serve(store, &work, &tell);
-            }
+        let run = move |reactor: &Reactor<'_>| {
+            let outcome = catch_unwind(AssertUnwindSafe(move || {
+                let past = store.start().map_err(failed);
+                if started.send(past).is_ok() {
+                    serve(reactor, store, &mut work, &tell);
+                }
+            }));
+            // The store was dropped, so it can be reopened as soon as this is known.
+            let _ = closing.send(outcome.map_err(|panic| Error::Panicked(env::panic_message(&*panic))));
         };
-        let spawned = thread::spawn(name, serve);
-        let thread = spawned.map_err(|error| Error::Store(Arc::new(error)))?;
-        let mut committer = Committer { commits, trouble, save_timeout, thread: Some(thread), closed };
+        let tasks = reactor::start(name, run).await.map_err(failed)?;
+        let mut committer = Committer { commits, trouble, save_timeout, closed: Some(closed) };
         match start.await {
-            Ok(Ok(past)) => Ok((committer, past)),
+            Ok(Ok(past)) => Ok((committer, tasks, past)),
             Ok(Err(error)) => committer.close().await.and(Err(error)),
-            Err(_) => Err(committer.ended()),
+            Err(_) => Err(committer.ended().await),
         }
     }
 
@@ -96,11 +97,11 @@ impl<A: Module> Committer<A> {
     /// [close](Self::close) the store.
     pub async fn commit(&mut self, work: Work<A>) -> Result<Work<A>, Error> {
         let (durable, done) = oneshot::channel();
-        // When the thread is gone, `durable` is gone too.
+        // When the store is closed, `durable` is gone too.
         let _ = self.commits.send(Commit { work, durable });
         match self.reporting_delay(done).await {
             Ok(outcome) => outcome,
-            Err(_) => Err(self.ended()),
+            Err(_) => Err(self.ended().await),
         }
     }
 
@@ -119,37 +120,41 @@ impl<A: Module> Committer<A> {
 
     /// Closes the store, and waits until that is done or overdue.
     pub async fn close(self) -> Result<(), Error> {
-        let Committer { commits, thread, closed, save_timeout, .. } = self;
+        let Committer { commits, closed, save_timeout, .. } = self;
         drop(commits);
         match save_timeout {
-            Some(limit) => _ = timeout(limit, closed).await.map_err(|_| failed(Unresponsive(limit)))?,
-            None => _ = closed.await,
+            Some(limit) => timeout(limit, outcome(closed)).await.map_err(|_| failed(Unresponsive(limit)))?,
+            None => outcome(closed).await,
         }
-        thread.map_or(Ok(()), outcome)
     }
 
-    /// Returns the reason why the thread has exited with work pending.
-    fn ended(&mut self) -> Error {
-        let panicked = self.thread.take().and_then(|thread| outcome(thread).err());
-        panicked.unwrap_or_else(|| Error::Panicked("the storage thread has already exited".to_string()))
+    /// Returns the reason why the store was closed with work pending.
+    async fn ended(&mut self) -> Error {
+        let panicked = outcome(self.closed.take()).await.err();
+        panicked.unwrap_or_else(|| Error::Panicked("the storage is already closed".to_string()))
     }
 }
 
-/// Returns the outcome of a thread that has nothing left to do.
-fn outcome(thread: JoinHandle<()>) -> Result<(), Error> {
-    thread.join().map_err(|panic| Error::Panicked(env::panic_message(&*panic)))
+/// Waits until the store is closed, and returns its panic unless that was returned before.
+async fn outcome(closed: Option<oneshot::Receiver<Result<(), Error>>>) -> Result<(), Error> {
+    match closed {
+        Some(closed) => closed.await.unwrap_or(Ok(())),
+        None => Ok(()),
+    }
 }
 
 fn serve<A: Module>(
+    reactor: &Reactor<'_>,
     mut store: impl Store<A::Storage>,
-    commits: &thread::Receiver<Commit<A>>,
+    commits: &mut mpsc::UnboundedReceiver<Commit<A>>,
     trouble: &watch::Sender<Trouble>,
 ) {
-    while let Some(Commit { work: (batch, mut tape), durable }) = next(&mut store, commits) {
+    while let Some(Commit { work: (batch, mut tape), durable }) = next(reactor, &mut store, commits) {
         if let Some(tape) = &mut tape {
             tape.write_out();
         }
-        let gone = |pause| commits.recv_timeout(pause).err() != Some(RecvTimeoutError::Timeout);
+        // No batch follows one that is not durable, so only the end of the node can cut the pause short.
+        let gone = |pause| reactor.wait(async { timeout(pause, commits.recv()).await.is_ok() }).unwrap_or(true);
         let saved = batch.saved().map_or(Ok(()), |value| save(&mut store, value, trouble, gone));
         let failure = saved.is_err();
         if !failure {
@@ -159,18 +164,24 @@ fn serve<A: Module>(
         if failure {
             return;
         }
+        // The batch's outputs must not wait for deferred work.
+        reactor.run_ready_tasks();
     }
 }
 
 /// Waits for the next batch. Meanwhile the store does its deferred work, and at least some before each batch, since a
 /// busy node is never idle. If that fails, the next batch gets the error and is the last one.
-fn next<A: Module>(store: &mut impl Store<A::Storage>, commits: &thread::Receiver<Commit<A>>) -> Option<Commit<A>> {
+fn next<A: Module>(
+    reactor: &Reactor<'_>,
+    store: &mut impl Store<A::Storage>,
+    commits: &mut mpsc::UnboundedReceiver<Commit<A>>,
+) -> Option<Commit<A>> {
     loop {
         match store.catch_up() {
-            Ok(true) => {}
-            Ok(false) => return commits.recv().ok(),
+            Ok(true) => reactor.run_ready_tasks(),
+            Ok(false) => return reactor.wait(commits.recv())?,
             Err(error) => {
-                let commit = commits.recv().ok()?;
+                let commit = reactor.wait(commits.recv())??;
                 let _ = commit.durable.send(Err(failed(error)));
                 return None;
             }
@@ -188,7 +199,7 @@ fn save<S, T: Store<S>>(
     store: &mut T,
     value: &S,
     trouble: &watch::Sender<Trouble>,
-    gone: impl Fn(Duration) -> bool,
+    mut gone: impl FnMut(Duration) -> bool,
 ) -> Result<(), Cause> {
     let mut pause = PAUSE.get();
     loop {

@@ -10,7 +10,8 @@ use super::rounds::Gate;
 use super::run::{Ask, LINGER, Reply, all_sent};
 use super::status::{Status, Told, Waiting};
 use super::suspension::{self, Failing, Suspension, Trouble};
-use crate::runtime::env::Tunable;
+use crate::runtime::env::reactor::WeakTasks;
+use crate::runtime::env::{self, Tunable};
 use crate::runtime::host::Members;
 use crate::runtime::transport::Counters;
 use std::sync::Arc;
@@ -54,6 +55,7 @@ pub(super) struct Shared<R, I> {
     pub trouble: watch::Receiver<Trouble>,
     pub recovery: Recovery,
     pub counters: Arc<Counters>,
+    pub tasks: WeakTasks,
     pub host: Option<Arc<Members>>,
     /// Returns the number of messages that have arrived and are not handled yet.
     pub messages: Box<dyn Fn() -> usize + Send + Sync>,
@@ -245,6 +247,16 @@ impl<R, I> Handle<R, I> {
     #[doc(hidden)]
     pub async fn next_round(&self) {
         self.shared.gate.opened().await;
+    }
+
+    /// Runs a task on the node's thread, so that its requests and indications wake no other. The task must not block,
+    /// and must end once the node has stopped. If that thread has ended already, it runs on the caller's runtime.
+    #[doc(hidden)]
+    pub fn spawn(&self, task: impl Future + Send + 'static) {
+        match self.shared.tasks.upgrade() {
+            Some(tasks) => tasks.spawn(task),
+            None => env::spawn(task),
+        }
     }
 
     /// Returns a stream of the process's indications. With several streams, each indication goes to one of them.

@@ -1,7 +1,7 @@
 //! Checks in a simulation that each output leaves the node once, in order, and not before its save.
 //!
 //! The ledger hears of each step from the process and of each completed save from the store. It thus relies on none of
-//! the code between them: the batch, the loop and the commit thread.
+//! the code between them: the batch, the loop and the committer.
 
 use crate::event::Module;
 use crate::runtime::env::{invariant, lock};
@@ -114,7 +114,7 @@ impl<A: Module> Ledger<A> {
     }
 }
 
-/// A store that reports its saves to a ledger, if there is one. It has only the methods that the commit thread calls.
+/// A store that reports its saves to a ledger, if there is one. It has only the methods that the committer calls.
 pub(super) struct Reporting<T, S> {
     store: T,
     saves: Option<Arc<Mutex<Saves<S>>>>,

@@ -1,4 +1,4 @@
-//! Nodes: run one actor as a task on the application's tokio runtime.
+//! Nodes: run one actor on a thread of its own, with its sockets and its storage.
 //!
 //! [`Node::builder`] configures and starts a node, and the application uses it through a [`Handle`].
 //!
@@ -93,8 +93,10 @@
 //! Unless the machine is overloaded, a timer fires within about 2 ms of its deadline. It never fires early, and a
 //! canceled or replaced deadline never fires. Random choices are resolved immediately.
 //!
-//! A node needs tokio's time driver. On a current-thread runtime it shares the thread with the application: code that
-//! does not yield blocks the node, and a batch of handlers blocks the application.
+//! A node has its own thread and its own tokio runtime, so an application that blocks its tasks does not delay the
+//! node. A paused tokio clock applies to it only in a [`Sandbox`](super::replica::Sandbox).
+//!
+//! The thread also syncs the storage. While a sync is slow or hangs, a second thread serves the sockets.
 
 mod assumptions;
 mod builder;

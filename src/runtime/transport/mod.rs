@@ -57,7 +57,7 @@ pub trait Transport<W>: Send + 'static {
     /// The error that [`start`](Transport::start) returns.
     type Error: Error + Send + Sync + 'static;
 
-    /// Starts sending and receiving messages.
+    /// Starts sending and receiving messages. A node calls this on the tokio runtime of its own thread.
     ///
     /// Received messages go to `inbox`. While it is full, the transport stops reading, which applies backpressure to
     /// the peers and bounds this node's memory. `addresses` provides the peers' current addresses.

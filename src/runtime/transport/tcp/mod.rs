@@ -219,13 +219,15 @@ impl Tcp {
         let peers = known.into_iter().filter(|(id, _)| *id != identity.node).map(|(_, address)| address);
         self.permit(&self.settings, peers.collect()).await?;
         let protection = self.protection(&identity)?;
+        let failed = |source| Error::Bind { address: self.address.to_string(), source };
+        let listener = self.listener.move_to_current_runtime().map_err(failed)?;
         let end = CancellationToken::new();
         let shared =
             Shared::new((identity, self.known), codec, self.settings, protection, self.counters, inbox, end.clone());
         let outbox = TcpOutbox::new(shared.clone(), addresses.clone());
         env::spawn({
             let (end, shared) = (end.clone(), shared.clone());
-            async move { end.run_until_cancelled(listen::accept(shared, self.listener)).await }
+            async move { end.run_until_cancelled(listen::accept(shared, listener)).await }
         });
         env::spawn(async move {
             let follow = async {
