@@ -48,3 +48,4 @@ mod sessions;
 #[cfg(unix)]
 mod space;
 mod upgrades;
+mod writes;

@@ -32,6 +32,12 @@ pub(crate) struct Limits {
     pack_calls: usize,
 }
 
+impl Default for Limits {
+    fn default() -> Self {
+        Limits::new(16 << 20)
+    }
+}
+
 impl Limits {
     pub fn new(log: u64) -> Self {
         let in_flight = (log / 2).min(MAX_IN_FLIGHT.get());
@@ -77,6 +83,11 @@ impl Limits {
     /// Returns the bytes by which the journal of a small machine in memory grows between two snapshots.
     pub fn journal(self) -> u64 {
         self.log.saturating_mul(4).min(MAX_GROWTH.get())
+    }
+
+    /// Returns the bytes of applied commands that the log may keep for the next snapshot of a machine in memory.
+    pub fn deferred(self) -> u64 {
+        self.in_flight() / 2 * 3
     }
 
     /// Returns the bytes of commands in a message that has several.

@@ -3,6 +3,7 @@
 mod commands;
 mod digests;
 mod first_state;
+mod flushes;
 mod invariants;
 mod numbering;
 mod transfers;
@@ -22,6 +23,7 @@ use crate::runtime::replica::log::run::Run;
 use crate::runtime::replica::log::transfer::Transfer;
 use crate::runtime::replica::machine::application::Application;
 use crate::runtime::replica::packs::pack::{Call, Pack};
+use crate::runtime::replica::packs::timeouts;
 use crate::runtime::replica::shared::Shared;
 use crate::runtime::replica::shared::call::{Committed, Export, Input, Task};
 use crate::runtime::replica::storage::NoSpace;
@@ -59,6 +61,7 @@ pub(super) struct Thread<A: Application> {
     time: u64,
     /// The bytes of commands since the last flush.
     unflushed: u64,
+    deferred: flushes::Deferred,
     /// The applied index, and the time when it last changed.
     progress: (u64, Instant),
     /// The time of the last flush, if it has found the disk full.
@@ -90,6 +93,7 @@ impl<A: Application> Thread<A> {
             applied,
             time: 0,
             unflushed: 0,
+            deferred: flushes::Deferred::default(),
             progress: (applied, Instant::now()),
             full_since: None,
             next_attempt: None,
@@ -210,9 +214,7 @@ impl<A: Application> Thread<A> {
             let is_awaited = |call: &Call| command.session == 0 || call.session().is_some();
             let call = proposals.next_if(|(proposed, call)| *proposed == index && is_awaited(call));
             self.answer(effect, command.session, call.map(|(_, call)| call));
-            if self.is_flush_due() {
-                self.flush().map_err(Error::machine)?;
-            }
+            self.flush_if_due().map_err(Error::machine)?;
         }
         proposals.for_each(|(index, call)| self.answer_retry(index, call));
         self.answers.send();
@@ -317,7 +319,11 @@ impl<A: Application> Thread<A> {
             journal.refuses_long_parts = !self.shared.members.has_long_parts();
         }
         self.shared.machine.is_saving.store(!A::IS_ON_DISK, Relaxed);
+        let began = Instant::now();
         let result = method(&mut self.machine);
+        if !A::IS_ON_DISK {
+            timeouts::after_snapshot(&self.shared.intake, self.shared.settings.timeout, began.elapsed());
+        }
         self.shared.machine.is_saving.store(false, Relaxed);
         result
     }
@@ -337,40 +343,6 @@ impl<A: Application> Thread<A> {
     fn advance_to(&mut self, index: u64) {
         self.applied = index;
         self.shared.machine.applied.store(index, Relaxed);
-    }
-
-    /// The engine keeps the unflushed commands, and needs room for further ones during the flush.
-    fn is_flush_due(&self) -> bool {
-        let limit = self.shared.settings.limits.in_flight() / 4;
-        match self.machine.journal() {
-            // The time of its flush depends only on the bytes, and short commands weigh much more than those.
-            Some(journal) => journal.pending_bytes() >= limit || self.unflushed >= 2 * limit,
-            None => self.unflushed >= limit,
-        }
-    }
-
-    /// While the disk is full, the engine keeps the commands, and accepts no more once its backlog is full too.
-    fn flush(&mut self) -> Result<(), MachineError> {
-        if self.full_since.is_some_and(|since| since.elapsed() < IDLE.get()) {
-            return Ok(());
-        }
-        match self.saving(A::flush) {
-            Err(error) if is_harmless(&error) => {
-                self.shared.note(error.to_string());
-                // A state that cannot be encoded is the same on all replicas, so another leader would not help.
-                self.shared.machine.is_out_of_space.store(error.is::<NoSpace>() && self.full_since.is_some(), Relaxed);
-                self.full_since = Some(Instant::now());
-            }
-            flushed => {
-                flushed?;
-                (self.unflushed, self.full_since) = (0, None);
-                self.shared.machine.is_out_of_space.store(false, Relaxed);
-                self.check_durable();
-                self.shared.machine.stored.store(self.applied, Relaxed);
-                self.mailbox.send(Input::Stored(self.applied));
-            }
-        }
-        Ok(())
     }
 }
 

@@ -6,6 +6,7 @@ use crate::consensus::raft::Indication;
 use crate::runtime::env::invariant;
 use crate::runtime::replica::log::command::Output;
 use crate::runtime::replica::log::engine::WINDOW;
+use crate::runtime::replica::packs::Packable;
 use crate::runtime::replica::shared::call::{Action, Committed};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,7 +1,7 @@
 //! The task between the handles and the node. It submits [packs](super::packs) of calls, reads all indications,
 //! applies the operations on [locks], and tracks the membership.
 //!
-//! - **Thread:** a task of its own on the application's runtime. It never calls the machine.
+//! - **Thread:** the node's. It never calls the machine.
 //! - **Invariant:** a pack is either in a queue or [pending](pending), and is answered once.
 //! - **Invariant:** a pack is submitted again only after a refusal, which means that it had no effect. Once the engine
 //!   has accepted a proposal, the engine itself carries it across leader changes and applies it once.
@@ -28,7 +28,7 @@ use promotion::Promotions;
 use crate::runtime::env;
 use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::host::Reconciler;
-use crate::runtime::node::{self, Handle, burst};
+use crate::runtime::node::{self, Handle};
 use crate::runtime::replica::applier::Applier;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::limits::Lane;
@@ -247,13 +247,8 @@ impl Driver {
                     }
                     self.drain();
                 }
-                () = shared.intake.changed() => {
-                    if submission.is_none() && node.takes_proposals() && shared.intake.has_open_proposals() {
-                        burst::gather(|| shared.intake.arrivals() as usize).await;
-                    }
-                    // A flood of calls must not starve the next branch.
-                    self.drain();
-                }
+                // A flood of calls must not starve the next branch.
+                () = shared.intake.changed() => self.drain(),
                 indication = indications.next() => match indication {
                     Some(indication) => {
                         self.on_indication(indication);
@@ -329,7 +324,9 @@ impl Driver {
                     "the flush of command {index} must be complete"
                 );
                 self.readiness.stored = index;
+                self.readiness.deferred = 0;
             }
+            Input::Deferred(weight) => self.readiness.deferred = weight,
             Input::Propose(command) => self.own_command = Some(command),
             Input::Withdrawn => self.deployment.is_withdrawing = false,
             Input::Locks(reported) => self.locks.on_report(*reported, &self.shared),

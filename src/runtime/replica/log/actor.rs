@@ -20,14 +20,16 @@ use super::engine::{Consensus, ELECTION_TIMEOUT, Load};
 use super::fence::{Fence, Holders, first_incarnation};
 use super::retries::LastCommands;
 use super::run::{self, Run};
-use super::stand_in::{Image, Updates};
+use super::stand_in::{Image, StandIn, Updates};
 use super::transfer::Transfer;
 use crate::consensus::raft;
 use crate::consensus::replicated_log::Durable;
+use crate::consensus::replicated_log::compaction::Compaction;
 use crate::event::{Emit, Event, Module};
 use crate::quorum::ProcessSet;
 use crate::runtime::env::invariant;
 use crate::runtime::node::RoundRules;
+use crate::runtime::replica::limits::Limits;
 use crate::runtime::replica::members::reuse::Generations;
 use crate::runtime::replica::members::roster::Roster;
 use crate::runtime::replica::versions::probe::Probe;
@@ -39,13 +41,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub(crate) struct Wrapper<E> {
-    pub engine: E,
-    pub is_on_disk: bool,
-    pub initial: Readiness,
+    engine: E,
+    /// The same engine with later snapshots, for the time in which they would have to copy deferred commands.
+    deferring_engine: E,
+    is_on_disk: bool,
+    initial: Readiness,
     /// The generation of this holder of the ID.
-    pub generation: u64,
+    generation: u64,
     /// The bytes of commands that may wait for the machine.
-    pub backlog_limit: u64,
+    backlog_limit: u64,
 }
 
 /// The progress of the replica's components outside the actor.
@@ -55,6 +59,8 @@ pub(crate) struct Readiness {
     pub origin: u32,
     /// The index up to which the machine is durable.
     pub stored: u64,
+    /// The weight of the later commands that the machine has applied, and keeps for its next snapshot.
+    pub deferred: u64,
     /// Whether the machine has applied none of its pending commands for a while, or cannot store any.
     pub is_hung: bool,
 }
@@ -171,16 +177,16 @@ impl<E: Consensus> Actor for Wrapper<E> {
     fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
         let state = state.to_mut();
         match event {
-            Event::Request(Request::Engine(requests)) => self.step(id, state, out, |engine, effects| {
+            Event::Request(Request::Engine(requests)) => self.step(id, state, out, |actor, engine, effects| {
                 for request in requests {
-                    self.engine.on_msg(id, engine, id, Event::Request(request), effects);
+                    actor.on_msg(id, engine, id, Event::Request(request), effects);
                 }
             }),
             Event::Request(Request::TransferLeadership(number, candidates)) => {
-                self.step(id, state, out, |engine, effects| {
+                self.step(id, state, out, |actor, engine, effects| {
                     // Without a successor, the engine gives the reason for its refusal.
                     let to = E::successor(engine, candidates).or(candidates.iter().next()).unwrap_or(id);
-                    self.engine.on_msg(id, engine, id, Event::Request(raft::Request::Transfer { number, to }), effects);
+                    actor.on_msg(id, engine, id, Event::Request(raft::Request::Transfer { number, to }), effects);
                 })
             }
             Event::Request(Request::Ready(readiness)) => {
@@ -212,7 +218,7 @@ impl<E: Consensus> Actor for Wrapper<E> {
         if *timer == E::ELECTION && (self.is_stuck(state) || !state.fence.may_campaign(id)) && !Self::leads(id, state) {
             return out.set_timer(E::ELECTION, ELECTION_TIMEOUT);
         }
-        self.step(id, state, out, |engine, effects| self.engine.on_timeout(id, engine, timer, effects));
+        self.step(id, state, out, |actor, engine, effects| actor.on_timeout(id, engine, timer, effects));
     }
 
     fn name(&self) -> String {
@@ -221,6 +227,21 @@ impl<E: Consensus> Actor for Wrapper<E> {
 }
 
 impl<E: Consensus> Wrapper<E> {
+    pub fn new(founders: usize, is_on_disk: bool, limits: Limits, generation: u64, initial: Readiness) -> Self {
+        // A snapshot takes effect when the entries after it are the ones to retain. Storage then keeps them where they
+        // are, whereas it would have to rewrite retained entries from before the snapshot.
+        let compaction = |after| Compaction { after, keep: limits.log, ahead: limits.log };
+        let engine = |after| E::create(StandIn::new(is_on_disk, founders), founders, limits, compaction(after));
+        Wrapper {
+            engine: engine(limits.log),
+            deferring_engine: engine(limits.log.saturating_add(limits.deferred())),
+            is_on_disk,
+            initial,
+            generation,
+            backlog_limit: limits.in_flight(),
+        }
+    }
+
     /// Returns the engine's rules for the wrapper's requests, messages and states.
     pub fn round_rules() -> RoundRules<Self> {
         RoundRules {
@@ -263,24 +284,28 @@ impl<E: Consensus> Wrapper<E> {
     fn receive(&self, id: Id, state: &mut StateOf<E>, from: Id, message: E::Wire, out: &mut Out<Self>) {
         // The calls of one replica cannot reach this limit, so those of the leader do not starve the others.
         let limit = 2 * self.backlog_limit;
-        let backlog = E::machine(state.engine.as_mut().expect("no step is in progress")).backlog_bytes;
-        if from != id && backlog > limit && matches!(E::load(&message), Load::Proposals) {
+        if from != id && Self::backlog(state) > limit && matches!(E::load(&message), Load::Proposals) {
             let (messages, bytes) = state.delayed.entry(from).or_default();
             if *bytes <= limit {
                 *bytes += size::of(&message);
                 messages.push(message);
             }
         } else if from == id || self.admits(id, state, from, &message, out) {
-            self.step(id, state, out, |engine, effects| {
-                self.engine.on_msg(id, engine, from, Event::Wire(message), effects)
+            self.step(id, state, out, |actor, engine, effects| {
+                actor.on_msg(id, engine, from, Event::Wire(message), effects)
             });
         }
     }
 
+    /// Returns the bytes of the commands that wait for the machine.
+    fn backlog(state: &mut StateOf<E>) -> u64 {
+        let engine = state.engine.as_mut().expect("no step is in progress");
+        E::machine(engine).backlog_bytes.saturating_sub(state.readiness.deferred)
+    }
+
     /// Returns whether the replica drops commands because its machine hangs.
     fn is_stuck(&self, state: &mut StateOf<E>) -> bool {
-        let engine = state.engine.as_mut().expect("no step is in progress");
-        state.readiness.is_hung && E::machine(engine).backlog_bytes > self.backlog_limit
+        state.readiness.is_hung && Self::backlog(state) > self.backlog_limit
     }
 
     fn leads(id: Id, state: &StateOf<E>) -> bool {
@@ -289,17 +314,16 @@ impl<E: Consensus> Wrapper<E> {
 
     /// Returns whether the engine gets this message.
     fn admits(&self, id: Id, state: &mut StateOf<E>, from: Id, message: &E::Wire, out: &mut Out<Self>) -> bool {
-        let engine = state.engine.as_mut().expect("no step is in progress");
         match E::load(message) {
             Load::Snapshot(part) => match part.requires(self.is_on_disk) {
                 Some(index) if index > state.readiness.stored => out.indicate(id, Indication::Behind(from, index)),
                 _ => return true,
             },
-            Load::Entries if E::machine(engine).backlog_bytes > self.backlog_limit => {}
+            Load::Entries if Self::backlog(state) > self.backlog_limit => {}
             _ => return true,
         }
         // The message was also a heartbeat.
-        if E::leader(engine) != Some(id) {
+        if !Self::leads(id, state) {
             out.set_timer(E::ELECTION, ELECTION_TIMEOUT);
         }
         false
@@ -310,11 +334,12 @@ impl<E: Consensus> Wrapper<E> {
         id: Id,
         state: &mut StateOf<E>,
         out: &mut Out<Self>,
-        handler: impl FnOnce(&mut Cow<E::State>, &mut Out<E>),
+        handler: impl FnOnce(&E, &mut Cow<E::State>, &mut Out<E>),
     ) {
         let released = E::machine(state.engine.as_mut().expect("no step is in progress")).released();
         let (mut engine, mut effects) = (Cow::Owned(state.engine.take().expect("no step is in progress")), Out::new());
-        handler(&mut engine, &mut effects);
+        let actor = if state.readiness.deferred > 0 { &self.deferring_engine } else { &self.engine };
+        handler(actor, &mut engine, &mut effects);
         let machine = E::machine(state.engine.insert(engine.into_owned()));
         let stored = state.readiness.stored;
         invariant!(
@@ -367,14 +392,12 @@ mod tests {
     use crate::by_hand::Cluster;
     use crate::consensus::multi_paxos::MultiPaxos;
     use crate::quorum::Majority;
-    use crate::runtime::replica::limits::Limits;
-    use crate::runtime::replica::log::stand_in::StandIn;
 
-    fn forward_to_a_slow_leader<E: Consensus>() {
-        let ready = |stored| Readiness { origin: 0, stored, is_hung: false };
-        let replica = |stored| {
-            let engine = E::create(StandIn::new(false, 2), 2, Limits::new(1 << 20));
-            Wrapper { engine, is_on_disk: false, initial: ready(stored), generation: 0, backlog_limit: 10_000 }
+    fn forward_to_a_slow_leader<E: Consensus>(reports: [(u64, u64, u64); 3]) {
+        let ready = |stored, deferred| Readiness { origin: 0, stored, deferred, is_hung: false };
+        let replica = |stored| Wrapper {
+            backlog_limit: 10_000,
+            ..Wrapper::<E>::new(2, false, Limits::new(1 << 20), 0, ready(stored, 0))
         };
         let mut cluster = Cluster::new(vec![replica(0), replica(u64::MAX)]);
         cluster.timeout(0, E::ELECTION);
@@ -384,9 +407,8 @@ mod tests {
             cluster.request(1, Request::Engine(vec![raft::Request::Propose { number, command }]));
             cluster.settle();
         }
-        // Three commands fill the backlog, three wait, and the others are dropped.
-        for (stored, committed) in [(0, 3), (1, 6), (6, 6)] {
-            cluster.request(0, Request::Ready(ready(stored)));
+        for (stored, deferred, committed) in reports {
+            cluster.request(0, Request::Ready(ready(stored, deferred)));
             cluster.settle();
             assert_eq!(cluster.processes[0].state.indicated, committed, "{}", std::any::type_name::<E>());
         }
@@ -394,7 +416,14 @@ mod tests {
 
     #[test]
     fn forwarded_proposals_wait_for_a_slow_machine_within_a_limit() {
-        forward_to_a_slow_leader::<raft::Raft<StandIn>>();
-        forward_to_a_slow_leader::<MultiPaxos<StandIn, Majority>>();
+        // Three commands fill the backlog, three wait, and the others are dropped.
+        let reports = [(0, 0, 3), (1, 0, 6), (6, 0, 6)];
+        forward_to_a_slow_leader::<raft::Raft<StandIn>>(reports);
+        forward_to_a_slow_leader::<MultiPaxos<StandIn, Majority>>(reports);
+    }
+
+    #[test]
+    fn deferred_commands_leave_room_like_stored_ones() {
+        forward_to_a_slow_leader::<raft::Raft<StandIn>>([(0, 100, 3), (0, 7000, 6), (6, 0, 6)]);
     }
 }

@@ -108,7 +108,7 @@ pub(crate) trait Consensus:
 {
     const ELECTION: Self::Timer;
 
-    fn create(machine: StandIn, founders: usize, limits: Limits) -> Self;
+    fn create(machine: StandIn, founders: usize, limits: Limits, compaction: Compaction) -> Self;
     fn machine(state: &mut Self::State) -> &mut StandIn;
     fn leader(state: &Self::State) -> Option<Id>;
     fn view(state: &Self::State) -> View;
@@ -134,12 +134,6 @@ fn flight_bytes() -> u64 {
     FLIGHT_BYTES.get().min(MESSAGE_BYTES.get() * (replicated_log::FLIGHT_BYTES / replicated_log::BATCH_BYTES))
 }
 
-/// A snapshot takes effect when the entries after it are the ones to retain. Storage then keeps them where they are,
-/// whereas it would have to rewrite retained entries from before the snapshot.
-fn compaction(limits: Limits) -> Compaction {
-    Compaction { after: limits.log, keep: limits.log, ahead: limits.log }
-}
-
 fn load_of<O>(part: &snapshot::Part<Piece<Part, O>>) -> Load<'_> {
     match &*part.part {
         Piece::Machine(part) => Load::Snapshot(part),
@@ -152,8 +146,8 @@ impl Consensus for Raft<StandIn> {
     const ELECTION: raft::Timer = raft::Timer::Election;
 
     #[inline]
-    fn create(machine: StandIn, founders: usize, limits: Limits) -> Self {
-        let Compaction { after, keep, ahead } = compaction(limits);
+    fn create(machine: StandIn, founders: usize, limits: Limits, compaction: Compaction) -> Self {
+        let Compaction { after, keep, ahead } = compaction;
         Raft::new(founding(founders), machine)
             .election_timeout(ELECTION_TIMEOUT)
             .heartbeat_interval(HEARTBEAT_INTERVAL.get())
@@ -247,7 +241,7 @@ impl Consensus for MultiPaxos<StandIn, Majority> {
     const ELECTION: multi_paxos::Timer = multi_paxos::Timer::Election;
 
     #[inline]
-    fn create(machine: StandIn, founders: usize, limits: Limits) -> Self {
+    fn create(machine: StandIn, founders: usize, limits: Limits, compaction: Compaction) -> Self {
         MultiPaxos::new(Majority::new(founders), machine)
             .election_timeout(ELECTION_TIMEOUT)
             .heartbeat_interval(HEARTBEAT_INTERVAL.get())
@@ -258,7 +252,7 @@ impl Consensus for MultiPaxos<StandIn, Majority> {
             .max_stalled_heartbeats(STALLED.get())
             .max_pending_requests(WINDOW.get())
             .sessions(SESSIONS.get())
-            .snapshots(compaction(limits))
+            .snapshots(compaction)
     }
 
     #[inline]

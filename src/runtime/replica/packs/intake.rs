@@ -1,8 +1,10 @@
 //! Collects calls in packs, and lets the driver take them as room becomes free.
 
+use super::Packable;
 use super::pack::{Pack, Room};
 use super::slots::{Answer, Slots};
 use crate::runtime::env::{invariant, lock};
+use crate::runtime::node::burst;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::limits::{Lane, Limits};
 use crate::runtime::replica::shared::call::{Action, Kind};
@@ -11,19 +13,21 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-pub(crate) struct Intake {
+pub(crate) struct Intake<A: Packable = Action> {
     limits: Limits,
-    state: Mutex<State>,
+    state: Mutex<State<A>>,
     /// Wakes the driver for a new pack, or for the room that a pack waits for.
     changed: Notify,
+    /// Wakes the [relay](Self::relay) for a new pack of the application.
+    arrived: Notify,
 }
 
-struct State {
+struct State<A: Packable> {
     /// The pack of each kind that takes further calls.
-    open: [Option<Arc<Slots>>; Kind::COUNT],
-    lanes: [Queue; Lane::ALL.len()],
+    open: [Option<Arc<Slots<A>>>; Kind::COUNT],
+    lanes: [Queue<A>; Lane::ALL.len()],
     /// The packs in which a caller may still wait, wherever they are.
-    unanswered: BTreeMap<u64, Arc<Slots>>,
+    unanswered: BTreeMap<u64, Arc<Slots<A>>>,
     /// The last time at which a call of each kind has got a result.
     progress: [Instant; Kind::COUNT],
     /// The number of calls so far.
@@ -34,10 +38,9 @@ struct State {
     end: Option<Error>,
 }
 
-#[derive(Default)]
-struct Queue {
+struct Queue<A: Packable> {
     /// The packs that the driver has not taken, including the open ones.
-    waiting: VecDeque<Arc<Slots>>,
+    waiting: VecDeque<Arc<Slots<A>>>,
     /// The room that the taken packs hold.
     used: u64,
     /// Whether the driver has found no room for the next pack.
@@ -51,22 +54,22 @@ pub(crate) enum OpenProposals {
     Leave,
 }
 
-impl Intake {
+impl<A: Packable> Intake<A> {
     pub fn new(limits: Limits) -> Arc<Self> {
         let state = State {
             open: Default::default(),
-            lanes: Default::default(),
+            lanes: Lane::ALL.map(|_| Queue { waiting: VecDeque::new(), used: 0, is_blocked: false }),
             unanswered: BTreeMap::new(),
             progress: [Instant::now(); Kind::COUNT],
             arrivals: 0,
             packs_commands: false,
             end: None,
         };
-        Arc::new(Intake { limits, state: Mutex::new(state), changed: Notify::new() })
+        Arc::new(Intake { limits, state: Mutex::new(state), changed: Notify::new(), arrived: Notify::new() })
     }
 
     /// Adds a call to a pack. Returns `None` if the replica has stopped.
-    pub fn add(&self, action: Action) -> Option<Answer> {
+    pub fn add(&self, action: A) -> Option<Answer<A>> {
         let kind = action.kind();
         let weight = action.weight();
         let mut state = self.state();
@@ -85,8 +88,10 @@ impl Intake {
             state.open[kind as usize] = Some(slots.clone());
         }
         drop(state);
-        if is_new {
-            self.changed.notify_one();
+        match kind.lane() {
+            _ if !is_new => {}
+            Lane::Application => self.arrived.notify_one(),
+            Lane::Locks => self.changed.notify_one(),
         }
         Some(Answer::new(slots, slot))
     }
@@ -96,8 +101,19 @@ impl Intake {
         self.changed.notified().await;
     }
 
-    pub fn arrivals(&self) -> u64 {
-        self.state().arrivals
+    /// Wakes the driver once the tasks that are ready have made their calls, until the intake is closed. It must run on
+    /// the callers' runtime. The driver has another thread, on which it would take the first call of a burst alone.
+    pub async fn relay(self: Arc<Self>) {
+        while self.state().end.is_none() {
+            self.arrived.notified().await;
+            burst::gather(|| self.state().arrivals as usize).await;
+            self.changed.notify_one();
+        }
+    }
+
+    /// Returns the number of callers that wait for a reply.
+    pub fn waiting_calls(&self) -> usize {
+        self.state().unanswered.values().map(|slots| slots.state().actions().count()).sum()
     }
 
     pub fn has_open_proposals(&self) -> bool {
@@ -109,7 +125,7 @@ impl Intake {
     }
 
     /// Takes the packs for which there is room, in the order of their arrival in each lane.
-    pub fn take(self: &Arc<Self>, proposals: OpenProposals) -> Vec<Pack> {
+    pub fn take(self: &Arc<Self>, proposals: OpenProposals) -> Vec<Pack<A>> {
         let mut state = self.state();
         let mut packs = Vec::new();
         for lane in Lane::ALL {
@@ -127,8 +143,9 @@ impl Intake {
         // The last results of the machine may still be on their way.
         let unheld = Vec::from_iter(state.unanswered.extract_if(.., |_, slots| !slots.state().is_held));
         drop(state);
+        self.arrived.notify_one();
         for (_, slots) in unheld {
-            slots.fail(&reason, |_| true);
+            slots.fail(&reason, |_, _| true);
         }
     }
 
@@ -137,7 +154,7 @@ impl Intake {
     }
 
     /// Notes that nothing will answer the calls of a pack any more. Only a replica that stops leaves some waiting.
-    pub(super) fn on_dropped(&self, slots: &Slots) {
+    pub(super) fn on_dropped(&self, slots: &Slots<A>) {
         let mut state = self.state();
         let mut pack = slots.state();
         pack.is_held = false;
@@ -148,7 +165,7 @@ impl Intake {
         } else if let Some(reason) = state.end.clone() {
             state.unanswered.remove(&slots.number);
             drop(state);
-            slots.fail(&reason, |_| true);
+            slots.fail(&reason, |_, _| true);
         }
     }
 
@@ -161,9 +178,9 @@ impl Intake {
     }
 
     /// Forgets the packs whose callers have all left. Returns the others, each with the last progress for its calls.
-    pub(super) fn sweep(&self) -> Vec<(Arc<Slots>, Instant)> {
+    pub(super) fn sweep(&self) -> Vec<(Arc<Slots<A>>, Instant)> {
         let mut state = self.state();
-        let is_awaited = |slots: &Slots| slots.state().first_waiter().is_some();
+        let is_awaited = |slots: &Slots<A>| slots.state().first_waiter().is_some();
         state.unanswered.retain(|_, slots| is_awaited(slots));
         let State { open, lanes, unanswered, .. } = &mut *state;
         for open in open {
@@ -175,26 +192,27 @@ impl Intake {
         state.unanswered.values().map(|slots| (slots.clone(), state.progress_for(slots))).collect()
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, State<A>> {
         lock(&self.state)
     }
 }
 
-impl State {
-    fn begin_pack(&mut self, kind: Kind) -> Arc<Slots> {
+impl<A: Packable> State<A> {
+    fn begin_pack(&mut self, kind: Kind) -> Arc<Slots<A>> {
         let slots = Slots::new(self.arrivals, kind);
         self.unanswered.insert(slots.number, slots.clone());
         self.lanes[kind.lane() as usize].waiting.push_back(slots.clone());
         slots
     }
 
-    fn is_open(&self, slots: &Slots) -> bool {
+    fn is_open(&self, slots: &Slots<A>) -> bool {
         self.open[slots.kind as usize].as_ref().is_some_and(|open| open.number == slots.number)
     }
 
     /// Returns the next pack of a lane with the room that it now holds, unless that exceeds `limit`.
-    fn admit(&mut self, lane: Lane, proposals: OpenProposals, limit: u64) -> Option<(Arc<Slots>, u64)> {
-        let is_left = |slots: &Slots| proposals == OpenProposals::Leave && !slots.kind.is_read() && self.is_open(slots);
+    fn admit(&mut self, lane: Lane, proposals: OpenProposals, limit: u64) -> Option<(Arc<Slots<A>>, u64)> {
+        let is_left =
+            |slots: &Slots<A>| proposals == OpenProposals::Leave && !slots.kind.is_read() && self.is_open(slots);
         let waiting = &self.lanes[lane as usize].waiting;
         let position = waiting.iter().position(|slots| !is_left(slots))?;
         let slots = waiting[position].clone();
@@ -219,7 +237,7 @@ impl State {
 
     /// While a pack waits for room, any result in its lane is progress. From then on only a result of its own kind is,
     /// so that reads cannot keep a stuck proposal waiting.
-    fn progress_for(&self, slots: &Slots) -> Instant {
+    fn progress_for(&self, slots: &Slots<A>) -> Instant {
         // A local task succeeds without a quorum, so it never counts as progress itself.
         let kind = if slots.kind == Kind::Local { Kind::Read } else { slots.kind };
         match slots.state().admitted {

@@ -5,7 +5,8 @@
 //!    [one entry](super::log::packed) of the log.
 //! 3. The machine's thread applies the commands, and fills the slots with their outputs.
 //!
-//! Each call keeps its own result, [timeout](timeouts) and cancellation.
+//! Each call keeps its own result, [timeout](timeouts) and cancellation. The key-value server has its machine within its
+//! actor, and so needs only a [proposer] instead of the driver and the machine's thread.
 //!
 //! - **Thread:** all. The intake's lock is taken before that of a pack, and neither is held across a wait.
 //! - **Invariant:** a call reports that its command was not applied only if it has left its slot while the pack was not
@@ -14,7 +15,26 @@
 
 pub mod intake;
 pub mod pack;
+pub mod proposer;
 mod slots;
 #[cfg(test)]
 mod tests;
 pub mod timeouts;
+
+use super::error::Error;
+use super::shared::call::Kind;
+
+/// What a call asks for.
+pub(crate) trait Packable: Send + 'static {
+    type Reply: Send + 'static;
+
+    fn kind(&self) -> Kind;
+
+    /// Returns `false` if the engine must answer this call on its own.
+    fn may_share_request(&self) -> bool;
+
+    /// Returns the bytes that the call counts for while it is in flight.
+    fn weight(&self) -> u64;
+
+    fn failed(error: Error) -> Self::Reply;
+}

@@ -1,35 +1,36 @@
 //! A pack that has room, as the driver and the machine's thread hold it.
 
+use super::Packable;
 use super::intake::Intake;
 use super::slots::Slots;
 use crate::runtime::replica::limits::Lane;
-use crate::runtime::replica::shared::call::{Action, Kind, Reply, Task};
+use crate::runtime::replica::shared::call::{Action, Kind, Task};
 use std::sync::Arc;
 
 /// The calls that are still waiting when it is dropped fail once the replica has stopped.
-pub(crate) struct Pack {
-    slots: Arc<Slots>,
-    intake: Arc<Intake>,
+pub(crate) struct Pack<A: Packable = Action> {
+    slots: Arc<Slots<A>>,
+    intake: Arc<Intake<A>>,
     /// The slots of the calls that were submitted, in their order in the request.
     submitted: Vec<usize>,
-    room: Option<Room>,
+    room: Option<Room<A>>,
 }
 
 /// Bytes that count as in flight until this is dropped.
-pub(crate) struct Room {
-    intake: Arc<Intake>,
+pub(crate) struct Room<A: Packable = Action> {
+    intake: Arc<Intake<A>>,
     lane: Lane,
     bytes: u64,
 }
 
 /// One of the submitted calls of a pack.
-pub(crate) struct Call {
-    pack: Arc<Pack>,
+pub(crate) struct Call<A: Packable = Action> {
+    pack: Arc<Pack<A>>,
     slot: usize,
 }
 
-impl Pack {
-    pub(super) fn new(slots: Arc<Slots>, intake: Arc<Intake>, room: Room) -> Self {
+impl<A: Packable> Pack<A> {
+    pub(super) fn new(slots: Arc<Slots<A>>, intake: Arc<Intake<A>>, room: Room<A>) -> Self {
         Pack { slots, intake, submitted: Vec::new(), room: Some(room) }
     }
 
@@ -55,17 +56,17 @@ impl Pack {
     }
 
     /// Returns whether `holds` is true for the slot and the action of each call whose caller still waits.
-    pub fn all(&self, mut holds: impl FnMut(usize, &mut Action) -> bool) -> bool {
+    pub fn all(&self, mut holds: impl FnMut(usize, &mut A) -> bool) -> bool {
         self.slots.state().actions().all(|(slot, action)| holds(slot, action))
     }
 
     /// Returns what `select` makes of the calls whose callers still wait.
-    pub fn collect<T>(&self, mut select: impl FnMut(usize, &Action) -> Option<T>) -> Vec<T> {
+    pub fn collect<T>(&self, mut select: impl FnMut(usize, &A) -> Option<T>) -> Vec<T> {
         self.slots.state().actions().filter_map(|(slot, action)| select(slot, action)).collect()
     }
 
     /// Makes a request of the calls whose callers still wait, if there are any. From now on they may take effect.
-    pub fn submit<T>(&mut self, request: impl FnOnce(&[&Action]) -> T) -> Option<T> {
+    pub fn submit<T>(&mut self, request: impl FnOnce(&[&A]) -> T) -> Option<T> {
         let mut state = self.slots.state();
         state.is_submitted = true;
         let (slots, actions): (Vec<_>, Vec<_>) = state.actions().map(|(slot, action)| (slot, &*action)).unzip();
@@ -79,46 +80,48 @@ impl Pack {
     }
 
     /// Answers one call. That is no progress for other calls.
-    pub fn answer(&self, slot: usize, reply: Reply) {
+    pub fn answer(&self, slot: usize, reply: A::Reply) {
         self.slots.answer([(slot, reply)]);
     }
 
     /// Answers all calls. That is no progress for other calls.
-    pub fn answer_all(self, reply: impl Fn(&Action) -> Reply) {
+    pub fn answer_all(self, reply: impl Fn(&A) -> A::Reply) {
         self.slots.answer(self.collect(|slot, action| Some((slot, reply(action)))));
     }
 
-    /// Answers all calls with this index, and without an output.
-    pub fn complete(self, index: u64) {
-        self.intake.note_progress(self.kind());
-        self.answer_all(|_| Ok((index, None)));
-    }
-
     /// Separates the room from a pack that is answered before the machine has applied it.
-    pub fn take_room(&mut self) -> Option<Room> {
+    pub fn take_room(&mut self) -> Option<Room<A>> {
         self.room.take()
     }
 
-    pub fn into_calls(mut self) -> impl Iterator<Item = Call> {
+    pub fn into_calls(mut self) -> impl Iterator<Item = Call<A>> {
         let submitted = std::mem::take(&mut self.submitted);
         let pack = Arc::new(self);
         submitted.into_iter().map(move |slot| Call { pack: pack.clone(), slot })
     }
 }
 
-impl Drop for Pack {
+impl Pack {
+    /// Answers all calls with this index, and without an output.
+    pub fn complete(self, index: u64) {
+        self.intake.note_progress(self.kind());
+        self.answer_all(|_| Ok((index, None)));
+    }
+}
+
+impl<A: Packable> Drop for Pack<A> {
     fn drop(&mut self) {
         self.intake.on_dropped(&self.slots);
     }
 }
 
-impl Room {
-    pub(super) fn new(intake: Arc<Intake>, lane: Lane, bytes: u64) -> Self {
+impl<A: Packable> Room<A> {
+    pub(super) fn new(intake: Arc<Intake<A>>, lane: Lane, bytes: u64) -> Self {
         Room { intake, lane, bytes }
     }
 }
 
-impl Drop for Room {
+impl<A: Packable> Drop for Room<A> {
     fn drop(&mut self) {
         self.intake.release(self.lane, self.bytes);
     }
@@ -143,15 +146,20 @@ impl Call {
 }
 
 /// The results of the machine that have not reached their callers, by pack.
-#[derive(Default)]
-pub(crate) struct Results(Vec<(Arc<Pack>, Vec<(usize, Reply)>)>);
+pub(crate) struct Results<A: Packable = Action>(Vec<(Arc<Pack<A>>, Vec<(usize, A::Reply)>)>);
 
-impl Results {
+impl<A: Packable> Default for Results<A> {
+    fn default() -> Self {
+        Results(Vec::new())
+    }
+}
+
+impl<A: Packable> Results<A> {
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    pub fn add(&mut self, Call { pack, slot }: Call, reply: Reply) {
+    pub fn add(&mut self, Call { pack, slot }: Call<A>, reply: A::Reply) {
         match self.0.last_mut() {
             Some((last, replies)) if Arc::ptr_eq(last, &pack) => replies.push((slot, reply)),
             _ => self.0.push((pack, vec![(slot, reply)])),

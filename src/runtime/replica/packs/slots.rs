@@ -1,24 +1,24 @@
 //! The places in which the callers of one pack wait for their replies.
 
+use super::Packable;
 use crate::runtime::env::lock;
 use crate::runtime::replica::error::Error;
-use crate::runtime::replica::shared::call::{Action, Kind, Reply};
+use crate::runtime::replica::shared::call::{Action, Kind};
 use std::mem;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::task::{Context, Poll, Waker};
 use tokio::time::Instant;
 
-pub(super) struct Slots {
+pub(super) struct Slots<A: Packable> {
     /// Identifies the pack in the intake.
     pub number: u64,
     pub kind: Kind,
-    state: Mutex<State>,
+    state: Mutex<State<A>>,
 }
 
-#[derive(Default)]
-pub(super) struct State {
-    pub slots: Vec<Slot>,
+pub(super) struct State<A: Packable> {
+    pub slots: Vec<Slot<A>>,
     /// The bytes of all calls that have joined.
     pub weight: u64,
     /// The room that they need.
@@ -32,31 +32,40 @@ pub(super) struct State {
     pub postponed: Option<Instant>,
 }
 
-pub(super) enum Slot {
-    Waiting(Waiter),
-    Answered(Reply),
+pub(super) enum Slot<A: Packable> {
+    Waiting(Waiter<A>),
+    Answered(A::Reply),
     /// The caller has left, with or without a reply.
     Empty,
 }
 
-pub(super) struct Waiter {
+pub(super) struct Waiter<A: Packable> {
     /// `None` once the machine's thread has taken the task.
-    pub action: Option<Action>,
+    pub action: Option<A>,
     pub arrived: Instant,
     waker: Option<Waker>,
 }
 
-impl Slots {
+impl<A: Packable> Slots<A> {
     pub fn new(number: u64, kind: Kind) -> Arc<Self> {
-        Arc::new(Slots { number, kind, state: Mutex::default() })
+        let state = State {
+            slots: Vec::new(),
+            weight: 0,
+            share: 0,
+            is_held: false,
+            is_submitted: false,
+            admitted: None,
+            postponed: None,
+        };
+        Arc::new(Slots { number, kind, state: Mutex::new(state) })
     }
 
-    pub fn state(&self) -> MutexGuard<'_, State> {
+    pub fn state(&self) -> MutexGuard<'_, State<A>> {
         lock(&self.state)
     }
 
     /// Gives replies to the callers that still wait. They are woken after the lock is released, which they need.
-    pub fn answer(&self, replies: impl IntoIterator<Item = (usize, Reply)>) {
+    pub fn answer(&self, replies: impl IntoIterator<Item = (usize, A::Reply)>) {
         let mut state = self.state();
         let wakers = Vec::from_iter(replies.into_iter().filter_map(|(slot, reply)| state.slots[slot].fill(reply)));
         drop(state);
@@ -64,20 +73,21 @@ impl Slots {
     }
 
     /// Fails the calls that `has_failed` selects. The lock keeps the driver from submitting them meanwhile.
-    pub fn fail(&self, cause: &Error, has_failed: impl Fn(&Waiter) -> bool) {
+    pub fn fail(&self, cause: &Error, has_failed: impl Fn(usize, &Waiter<A>) -> bool) {
         let mut state = self.state();
         let may_be_applied = state.is_submitted && !self.kind.is_read();
         let error = if may_be_applied { Error::Unknown(cause.clone().into()) } else { cause.clone() };
-        let failed = state.slots.iter_mut().filter(|slot| matches!(slot, Slot::Waiting(waiter) if has_failed(waiter)));
-        let wakers = Vec::from_iter(failed.filter_map(|slot| slot.fill(Err(error.clone()))));
+        let slots = state.slots.iter_mut().enumerate();
+        let failed = slots.filter(|(number, slot)| matches!(slot, Slot::Waiting(it) if has_failed(*number, it)));
+        let wakers = Vec::from_iter(failed.filter_map(|(_, slot)| slot.fill(A::failed(error.clone()))));
         drop(state);
         wakers.into_iter().for_each(Waker::wake);
     }
 }
 
-impl State {
+impl<A: Packable> State<A> {
     /// Adds a call, and returns its slot.
-    pub fn add(&mut self, action: Action, share: u64) -> usize {
+    pub fn add(&mut self, action: A, share: u64) -> usize {
         self.weight += action.weight();
         self.share += share;
         self.slots.push(Slot::Waiting(Waiter { action: Some(action), arrived: Instant::now(), waker: None }));
@@ -85,23 +95,23 @@ impl State {
     }
 
     /// Returns the caller that has waited longest.
-    pub fn first_waiter(&self) -> Option<&Waiter> {
+    pub fn first_waiter(&self) -> Option<&Waiter<A>> {
         self.slots.iter().find_map(|slot| if let Slot::Waiting(waiter) = slot { Some(waiter) } else { None })
     }
 
     /// Returns the actions whose callers still wait, with their slots.
-    pub fn actions(&mut self) -> impl Iterator<Item = (usize, &mut Action)> {
+    pub fn actions(&mut self) -> impl Iterator<Item = (usize, &mut A)> {
         self.slots.iter_mut().enumerate().filter_map(|(number, slot)| Some((number, slot.waiter()?.action.as_mut()?)))
     }
 }
 
-impl Slot {
-    pub fn waiter(&mut self) -> Option<&mut Waiter> {
+impl<A: Packable> Slot<A> {
+    pub fn waiter(&mut self) -> Option<&mut Waiter<A>> {
         if let Slot::Waiting(waiter) = self { Some(waiter) } else { None }
     }
 
     /// Only the first reply counts. Returns the waker of the caller.
-    fn fill(&mut self, reply: Reply) -> Option<Waker> {
+    fn fill(&mut self, reply: A::Reply) -> Option<Waker> {
         let waker = self.waiter()?.waker.take();
         *self = Slot::Answered(reply);
         waker
@@ -109,22 +119,29 @@ impl Slot {
 }
 
 /// The reply to a call. Dropping it cancels the call, unless that was submitted.
-pub(crate) struct Answer {
+pub(crate) struct Answer<A: Packable = Action> {
     /// `None` once the reply was taken.
-    slots: Option<Arc<Slots>>,
+    slots: Option<Arc<Slots<A>>>,
     slot: usize,
 }
 
-impl Answer {
-    pub(super) fn new(slots: Arc<Slots>, slot: usize) -> Self {
+impl<A: Packable> Answer<A> {
+    pub(super) fn new(slots: Arc<Slots<A>>, slot: usize) -> Self {
         Answer { slots: Some(slots), slot }
+    }
+
+    /// Ends the wait with this error, unless the reply has arrived. The reply says whether the call may take effect.
+    pub fn fail(&self, cause: &Error) {
+        if let Some(slots) = &self.slots {
+            slots.fail(cause, |slot, _| slot == self.slot);
+        }
     }
 }
 
-impl Future for Answer {
-    type Output = Reply;
+impl<A: Packable> Future for Answer<A> {
+    type Output = A::Reply;
 
-    fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Reply> {
+    fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<A::Reply> {
         let mut state = self.slots.as_ref().expect("a finished future is not polled").state();
         let slot = &mut state.slots[self.slot];
         if let Some(waiter) = slot.waiter() {
@@ -138,7 +155,7 @@ impl Future for Answer {
     }
 }
 
-impl Drop for Answer {
+impl<A: Packable> Drop for Answer<A> {
     fn drop(&mut self) {
         if let Some(slots) = &self.slots {
             // The application's values are dropped after the lock is released.

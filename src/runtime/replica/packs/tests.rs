@@ -1,7 +1,7 @@
 use super::intake::{Intake, OpenProposals};
 use super::pack::{Pack, Results};
 use super::slots::Answer;
-use super::timeouts::expire;
+use super::timeouts::{after_snapshot, expire};
 use crate::runtime::node;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::limits::Limits;
@@ -143,6 +143,20 @@ async fn a_snapshot_postpones_a_timeout_by_at_most_a_minute() {
     assert!(reply(&mut proposal).is_none());
     pass(&intake, 1, true).await;
     assert!(matches!(reply(&mut proposal), Some(Err(Error::Unavailable(_)))));
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_long_snapshot_restarts_a_timeout_when_it_ends() {
+    for (took, left) in [(1, 1), (9, 10)] {
+        let intake = intake();
+        let mut proposal = propose(&intake, 1);
+        pass(&intake, 9, true).await;
+        after_snapshot(&intake, TIMEOUT, Duration::from_secs(took));
+        pass(&intake, left - 1, false).await;
+        assert!(reply(&mut proposal).is_none());
+        pass(&intake, 1, false).await;
+        assert!(matches!(reply(&mut proposal), Some(Err(Error::Unavailable(_)))));
+    }
 }
 
 #[tokio::test]

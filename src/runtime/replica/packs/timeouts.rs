@@ -15,6 +15,9 @@ const SWEEP: Duration = Duration::from_secs(1);
 /// A call may fail late by this fraction of the timeout, as a divisor, so that calls expire in groups.
 const TOLERANCE: u32 = 100;
 
+/// The fraction of the timeout, as a divisor, from which a snapshot is long.
+const LONG_SNAPSHOT: u32 = 4;
+
 /// Runs until the replica has stopped. It is a task of its own, because a driver that stops waits for the machine.
 pub(crate) async fn run(shared: Arc<Shared>) {
     let expire_calls = async {
@@ -27,6 +30,21 @@ pub(crate) async fn run(shared: Arc<Shared>) {
         biased;
         _ = shared.stopped() => {}
         () = expire_calls => {}
+    }
+}
+
+/// Restarts the timeouts after a snapshot that has used up much of them. The other replicas take theirs at about the
+/// same command, and accept no further ones until they have finished.
+pub(crate) fn after_snapshot(intake: &Intake, timeout: Duration, took: Duration) {
+    if took < timeout / LONG_SNAPSHOT {
+        return;
+    }
+    let now = Instant::now();
+    for (slots, progress) in intake.sweep() {
+        let mut state = slots.state();
+        if state.first_waiter().is_some_and(|first| now - first.arrived.max(progress) < HUNG_IN_SNAPSHOT.get()) {
+            state.postponed = Some(now);
+        }
     }
 }
 
@@ -47,7 +65,7 @@ pub(super) fn expire(intake: &Intake, timeout: Duration, is_saving: bool, cause:
         let postponed = state.postponed;
         drop(state);
         if waited(postponed, stalled) >= timeout {
-            slots.fail(&cause, |waiter| waited(postponed, waiter.arrived.max(progress)) >= timeout);
+            slots.fail(&cause, |_, waiter| waited(postponed, waiter.arrived.max(progress)) >= timeout);
         }
         if let Some(next) = slots.state().first_waiter() {
             pause = pause.min(timeout.saturating_sub(waited(postponed, next.arrived.max(progress))));

@@ -7,6 +7,7 @@ use crate::runtime::replica::log::run::{self, Run};
 use crate::runtime::replica::log::stand_in::{Image, Updates};
 use crate::runtime::replica::log::transfer::Transfer;
 use crate::runtime::replica::machine::locks::table::Table;
+use crate::runtime::replica::packs::Packable;
 use crate::runtime::replica::packs::pack::{Pack, Room};
 use crate::runtime::replica::values::encoding::Blob;
 use stateright::actor::Id;
@@ -19,6 +20,8 @@ use tokio::sync::oneshot;
 pub(crate) enum Input {
     /// The machine is durable up to this index.
     Stored(u64),
+    /// The machine has applied commands of this weight after that index, and will store them in its next snapshot.
+    Deferred(u64),
     /// A command of the replica itself, which may be dropped.
     Propose(Command),
     /// The replica has withdrawn its report for another version, and may serve.
@@ -90,21 +93,6 @@ pub(crate) struct Export {
 }
 
 impl Action {
-    pub fn kind(&self) -> Kind {
-        match self {
-            Action::Propose(_) | Action::Change(_) | Action::ProposeOnce { .. } | Action::OpenSession => Kind::Proposal,
-            Action::Read(_) => Kind::Read,
-            Action::Local(_) => Kind::Local,
-            Action::Lock(_) => Kind::Lock,
-            Action::ReadLocks => Kind::LockRead,
-        }
-    }
-
-    /// Returns `false` if the engine must answer this call on its own.
-    pub fn may_share_request(&self) -> bool {
-        !matches!(self, Action::Change(_) | Action::ProposeOnce { .. } | Action::OpenSession)
-    }
-
     /// Returns the command, if it takes an index.
     pub fn command(&self) -> Option<&Logged> {
         match self {
@@ -120,15 +108,36 @@ impl Action {
             action => matches!(action, Action::ProposeOnce { .. }),
         }
     }
+}
 
-    /// Returns the bytes that the call counts for while it is in flight.
-    pub fn weight(&self) -> u64 {
+impl Packable for Action {
+    type Reply = Reply;
+
+    fn kind(&self) -> Kind {
+        match self {
+            Action::Propose(_) | Action::Change(_) | Action::ProposeOnce { .. } | Action::OpenSession => Kind::Proposal,
+            Action::Read(_) => Kind::Read,
+            Action::Local(_) => Kind::Local,
+            Action::Lock(_) => Kind::Lock,
+            Action::ReadLocks => Kind::LockRead,
+        }
+    }
+
+    fn may_share_request(&self) -> bool {
+        !matches!(self, Action::Change(_) | Action::ProposeOnce { .. } | Action::OpenSession)
+    }
+
+    fn weight(&self) -> u64 {
         match self {
             Action::Propose(command) | Action::ProposeOnce { command, .. } | Action::Lock(command) => command.weight(),
             Action::Change(command) => command.weight(),
             Action::Read(Task::Read(query)) | Action::Local(Task::Read(query)) => query.weight(),
             _ => 1,
         }
+    }
+
+    fn failed(error: Error) -> Reply {
+        Err(error)
     }
 }
 

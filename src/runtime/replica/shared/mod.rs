@@ -29,6 +29,7 @@ use crate::runtime::node;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::engine::View;
 use crate::runtime::replica::log::figures::Figures;
+use crate::runtime::replica::packs::Packable;
 use crate::runtime::replica::packs::intake::Intake;
 use crate::runtime::replica::versions::program::Program;
 use crate::runtime::transport::Counters;

@@ -40,7 +40,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::{mpsc, watch};
 
 impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
-    /// Starts a replica of a state machine in memory that can also be model-checked, on the caller's tokio runtime.
+    /// Starts a replica of a state machine in memory that can also be model-checked.
     /// [`Replicated::open`](super::Replicated::open) takes an ordinary value instead.
     ///
     /// `machine` is the initial state, which must be the same on all replicas and at every start. The replica opens or
@@ -135,7 +135,8 @@ async fn start_tasks<A: Application>(machine: A, given: Options) -> Result<(Arc<
     };
     let (sender, inputs) = mpsc::unbounded_channel();
     let applier = Applier::start(machine, shared.clone(), sender.clone());
-    env::spawn(Driver::new(node, shared.clone(), applier, readiness, senders, program).run(inputs));
+    node.spawn(Driver::new(node.clone(), shared.clone(), applier, readiness, senders, program).run(inputs));
+    env::spawn(shared.intake.clone().relay());
     env::spawn(timeouts::run(shared.clone()));
     if !A::IS_ON_DISK {
         env::spawn(monitor::run(shared.clone()));
@@ -208,7 +209,7 @@ async fn start_on<E: Consensus, A: Application>(
         settings.upgrades = program.reader(tag, written, &options.upgrades).map_err(Error::Invalid)?;
     }
     let (shared, senders, views) = Shared::new(settings, Arc::new(members), &program, counters, stored);
-    let readiness = Readiness { origin, stored, is_hung: false };
+    let readiness = Readiness { origin, stored, deferred: 0, is_hung: false };
     let builder = builder::<E>(options, &shared, A::IS_ON_DISK, readiness, views);
     let fingerprints = shared.machine.fingerprints.clone();
     let with_digests = |tcp: Tcp| tcp.with_fingerprints(fingerprints);
@@ -225,9 +226,7 @@ fn builder<E: Consensus>(
 ) -> Builder<Wrapper<E>> {
     let founders = shared.members.founders();
     let figures = shared.log.figures.clone();
-    let engine = E::create(StandIn::new(is_on_disk, founders), founders, *limits);
-    let generation = shared.members.generation();
-    Node::builder(Wrapper { engine, is_on_disk, initial, generation, backlog_limit: limits.in_flight() })
+    Node::builder(Wrapper::new(founders, is_on_disk, *limits, shared.members.generation(), initial))
         .config(config.clone())
         .reserve_ids(ProcessSet::LIMIT)
         .sending_early(|durable, message: &Wire<E::Wire>| {

@@ -70,7 +70,7 @@ impl Options {
             config,
             engine: Engine::Raft,
             timeout: Duration::from_secs(10),
-            limits: Limits::new(16 << 20),
+            limits: Limits::default(),
             upgrades: Upgrades::default(),
             compares_states: true,
             key_retention: Retention::DEFAULT_TIME,
@@ -160,7 +160,9 @@ impl Options {
     ///
     /// The log is also held in memory. A compaction retains the same number of bytes for lagging followers; a follower
     /// that is further behind needs a snapshot. Proposals in flight are limited to half of `bytes`, up to 8 MiB.
-    /// A restart interrupts a compaction, so frequent restarts can let the log grow to several times `bytes`.
+    /// Up to three quarters of `bytes` more, at most 12 MiB, stay in the log until the next snapshot of a small machine
+    /// in memory. A restart interrupts a compaction, so frequent restarts can let the log grow to several times
+    /// `bytes`.
     pub fn log_bytes(self, bytes: u64) -> Self {
         Options { limits: Limits::new(bytes), ..self }
     }

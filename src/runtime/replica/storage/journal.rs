@@ -5,7 +5,7 @@
 //! program's snapshot and version, and only grows.
 //!
 //! Until a flush, the node's log keeps the commands. If a snapshot is much shorter than they are, the flush writes that
-//! instead, and they never reach this file.
+//! instead, and they never reach this file. A flush is [deferred](Journal::gains_by_deferring) to that end.
 //!
 //! Commands wait for a flush, so each flush writes only a share of a large snapshot. Until the new file is complete,
 //! commands go to both files.
@@ -36,6 +36,9 @@ const SMALL: Tunable<u64> = Tunable::new("small snapshot", 64 << 10, 0..=1 << 20
 /// The factor by which the commands of a flush must exceed the last snapshot to be replaced by a new one. A byte of a
 /// snapshot costs more, because it must be encoded first.
 const SNAPSHOT_COST: Tunable<u64> = Tunable::new("snapshot cost", 4, 0..=4);
+
+/// The factor by which the commands must exceed the last snapshot for a longer wait to save little.
+const NEGLIGIBLE: u64 = 16;
 
 /// The bytes of a new file that a flush writes for each byte of commands.
 const PACE: Tunable<u64> = Tunable::new("journal pace", 8, 2..=16);
@@ -117,6 +120,13 @@ impl Journal {
 
     pub fn is_small(&self) -> bool {
         self.retry_length == 0 && self.lengths.is_some_and(|(_, snapshot)| snapshot < SMALL.get())
+    }
+
+    /// Returns whether a later flush, with up to this many bytes pending, would write much less for each command.
+    pub fn gains_by_deferring(&self, bytes: u64) -> bool {
+        let may_take_snapshot = !self.is_pinned() && !self.is_rewriting() && self.retry_length == 0;
+        let gains = |snapshot| bytes > snapshot * SNAPSHOT_COST.get() && self.pending_bytes() < snapshot * NEGLIGIBLE;
+        may_take_snapshot && self.lengths.is_some_and(|(_, snapshot)| gains(snapshot))
     }
 
     /// Returns whether a replay of the file would apply the command with this index.

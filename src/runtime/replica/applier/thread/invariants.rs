@@ -25,8 +25,13 @@ impl<A: Application> Thread<A> {
             "a flush must be due for the commands between {stored} and {applied}"
         );
         invariant!(
-            unflushed <= self.shared.settings.limits.in_flight() / 2 || is_full,
+            unflushed - self.deferred.weight <= self.shared.settings.limits.in_flight() / 2 || is_full,
             "{unflushed} unflushed bytes must leave the engine room for further commands"
+        );
+        invariant!(
+            self.deferred.weight <= self.shared.settings.limits.deferred(),
+            "{} deferred bytes must stay within their limit",
+            self.deferred.weight
         );
         if let Some(journal) = self.machine.journal() {
             invariant!(journal.index == applied, "the journal is at {}, and must be at {applied}", journal.index);
