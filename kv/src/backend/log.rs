@@ -7,7 +7,6 @@
 //! unknown, unless it has an idempotency key and the client retries it.
 
 use super::membership::{is_gone, objection_to_move, objection_to_removal};
-use super::proposer::{Proposer, Response};
 use super::quorum::{LOOK_AGAIN, NO_MAJORITY, Reach, unhindered};
 use super::reconciler::MembershipTask;
 use super::{
@@ -25,16 +24,17 @@ use synod::event::Module;
 use synod::patch::Patch;
 use synod::quorum::ProcessSet;
 use synod::runtime::node::RoundRules;
+use synod::runtime::replica::proposer::{Proposer, Unanswered};
 use synod::runtime::transport::Counters;
 use synod::runtime::{Handle, Runnable, node};
 use synod::service::key_value::keyspace::{Action, Keyspace, Reply};
 use synod::service::key_value::{Command, Condition};
 use synod::stateright::actor::Id;
 use synod::step::MayPrecedeSave;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
+use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
-/// The maximum total weight of commands in flight, in bytes. All of them fit into the queue for the leader.
+/// The maximum total weight of reads in flight, in bytes.
 const ROOM: usize = 8 * (VALUE_MAX + KEY_MAX);
 
 /// An algorithm that replicates the log. Its functions are those of a [`Backend`].
@@ -59,7 +59,7 @@ pub trait Consensus:
 pub struct Log<A: Consensus> {
     consensus: PhantomData<fn() -> A>,
     node: Handle<Request<Action>, Indication<Reply>>,
-    proposer: Proposer,
+    proposer: Arc<Proposer<Keyspace>>,
     standing: watch::Receiver<Standing>,
     reach: Reach,
     members: Arc<Members>,
@@ -69,7 +69,7 @@ pub struct Log<A: Consensus> {
     reads: AtomicUsize,
     /// Whether the node has caught up with the leader.
     is_current: Arc<AtomicBool>,
-    room: Arc<Semaphore>,
+    room: Semaphore,
     timeout: Duration,
 }
 
@@ -78,6 +78,9 @@ const STARTING: &str = "the node has just started";
 
 /// The error for a read that has timed out.
 const LATE: &str = "timed out waiting for the leader";
+
+/// The error for a write that has timed out before the log got it.
+const QUEUED: &str = "timed out waiting for earlier writes";
 
 /// How long a running node may take to connect, with the transport's default backoff.
 const RECONNECTION: Duration = Duration::from_secs(3);
@@ -114,7 +117,7 @@ impl<A: Consensus> Backend for Log<A> {
         timeout: Duration,
     ) -> Self {
         let reach = Reach::new(counters, Id::from(node.status().id));
-        let (room, requests) = (Arc::new(Semaphore::new(ROOM)), Arc::new(AtomicU64::new(0)));
+        let requests = Arc::new(AtomicU64::new(0));
         if A::CHANGES_MEMBERS {
             let (node, standing, reach) = (node.clone(), standing.clone(), reach.clone());
             let (members, requests) = (members.clone(), requests.clone());
@@ -137,7 +140,7 @@ impl<A: Consensus> Backend for Log<A> {
             requests,
             reads: AtomicUsize::new(0),
             is_current,
-            room,
+            room: Semaphore::new(ROOM),
             timeout,
         }
     }
@@ -258,11 +261,30 @@ impl<A: Consensus> Backend for Log<A> {
 }
 
 impl<A: Consensus> Log<A> {
-    async fn read(&self, query: Action, room: OwnedSemaphorePermit) -> Response {
+    /// Returns `None` if the read came too early.
+    async fn read(&self, query: Action, deadline: Instant) -> Result<Option<Reply>, Failure> {
+        let weight = Keyspace::weight(&query).min(ROOM as u64) as u32;
+        let Ok(Ok(_room)) = timeout_at(deadline, self.room.acquire_many(weight)).await else { return Err(CROWDED) };
         let number = self.requests.fetch_add(1, Relaxed);
         self.reads.fetch_add(1, Relaxed);
         let _pending = Pending(&self.reads);
-        (self.node.call_numbered(Request::Read { number, query }, number, number_of).await, room)
+        match timeout_at(deadline, self.node.call_numbered(Request::Read { number, query }, number, number_of)).await {
+            Ok(Ok(Indication::Answered { output, .. })) => Ok(Some(output)),
+            Ok(Ok(answer)) if answer.is_too_early() => Ok(None),
+            Ok(Err(node::Error::Suspended(_))) => Err(SUSPENDED),
+            _ => Err(Failure::NothingDone(LATE)),
+        }
+    }
+
+    /// Returns `None` if the write came too early.
+    async fn write(&self, action: Action, deadline: Instant) -> Result<Option<Reply>, Failure> {
+        match self.proposer.propose(action, deadline).await {
+            Ok(reply) => Ok(Some(reply)),
+            Err(Unanswered::TooEarly) => Ok(None),
+            Err(Unanswered::Suspended) => Err(SUSPENDED),
+            Err(Unanswered::NotSubmitted) => Err(Failure::NothingDone(QUEUED)),
+            Err(Unanswered::Unknown) => Err(Failure::Unknown),
+        }
     }
 
     async fn have_done(self: &Arc<Self>, action: Action, deadline: Instant) -> Result<Reply, Failure> {
@@ -272,27 +294,15 @@ impl<A: Consensus> Log<A> {
         if !action.changes_nothing() && self.members.deleted().is_some() {
             return Err(DELETED);
         }
-        let weight = Keyspace::weight(&action).min(ROOM as u64) as u32;
-        let mut room = match timeout_at(deadline, self.room.clone().acquire_many_owned(weight)).await {
-            Ok(Ok(room)) => room,
-            _ => return Err(CROWDED),
-        };
         loop {
             unhindered(|| self.obstacle(), deadline).await.map_err(Failure::NothingDone)?;
-            let (answered, late) = if action.changes_nothing() {
-                (timeout_at(deadline, self.read(action.clone(), room)).await.ok(), Failure::NothingDone(LATE))
-            } else {
-                let response = self.proposer.propose(action.clone(), room);
-                (timeout_at(deadline, response).await.ok().and_then(Result::ok), Failure::Unknown)
+            let reply = match action.changes_nothing() {
+                true => self.read(action.clone(), deadline).await?,
+                false => self.write(action.clone(), deadline).await?,
             };
-            let Some((answer, back)) = answered else { return Err(late) };
-            room = back;
-            match answer {
-                Ok(Indication::Applied { output, .. } | Indication::Answered { output, .. }) => return Ok(output),
-                Ok(answer) if answer.is_too_early() => sleep(LOOK_AGAIN).await,
-                Err(node::Error::Suspended(_)) => return Err(SUSPENDED),
-                // The outcome is unknown if a snapshot covers the command, or if the node has stopped.
-                Ok(_) | Err(_) => return Err(late),
+            match reply {
+                Some(reply) => return Ok(reply),
+                None => sleep(LOOK_AGAIN).await,
             }
         }
     }

@@ -7,7 +7,6 @@ mod lag;
 mod log;
 mod membership;
 mod paxos;
-mod proposer;
 mod quorum;
 mod raft;
 mod readers;
