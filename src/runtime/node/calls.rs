@@ -99,11 +99,13 @@ impl<R: Clone, I> Calls<R, I> {
         }
     }
 
-    /// Gives indication `number` to the oldest call that it answers; returns it when there is none.
-    pub fn offer(&mut self, number: u64, mut indication: I) -> Option<I> {
+    /// Gives indication `number` to the oldest call that it answers; returns it when there is none. `report` gets the
+    /// number of calls that are left, before the caller can see its answer.
+    pub fn offer(&mut self, number: u64, mut indication: I, report: impl Fn(usize)) -> Option<I> {
         self.was_abandoned = false;
         while let Some(caller) = self.take(number, &indication) {
             invariant!(caller.since <= number, "indication {number} answers a request that came after it");
+            report(self.len());
             // If the call was abandoned, the indication is passed on as if the call had not been made.
             indication = caller.answer.send(Ok(indication)).err()?.ok()?;
             self.was_abandoned = true;
@@ -193,10 +195,10 @@ mod tests {
         let mut calls = Calls::new();
         let (mut first, mut second) = (call(&mut calls, 1, 0), call(&mut calls, 1, 0));
         let mut other = call(&mut calls, 2, 0);
-        assert_eq!(calls.offer(0, 3), Some(3));
-        assert_eq!(calls.offer(1, 1), None);
+        assert_eq!(calls.offer(0, 3, drop), Some(3));
+        assert_eq!(calls.offer(1, 1, drop), None);
         assert!(matches!(first.try_recv(), Ok(Ok(1))) && second.try_recv().is_err() && other.try_recv().is_err());
-        assert_eq!((calls.offer(2, 2), calls.offer(3, 1), calls.offer(4, 1)), (None, None, Some(1)));
+        assert_eq!((calls.offer(2, 2, drop), calls.offer(3, 1, drop), calls.offer(4, 1, drop)), (None, None, Some(1)));
         assert!(matches!((second.try_recv(), other.try_recv()), (Ok(Ok(1)), Ok(Ok(2)))));
     }
 
@@ -204,8 +206,8 @@ mod tests {
     fn an_indication_from_before_a_request_does_not_answer_it() {
         let mut calls = Calls::new();
         let mut answered = call(&mut calls, 1, 5);
-        assert_eq!(calls.offer(4, 1), Some(1));
-        assert_eq!(calls.offer(5, 1), None);
+        assert_eq!(calls.offer(4, 1, drop), Some(1));
+        assert_eq!(calls.offer(5, 1, drop), None);
         assert!(matches!(answered.try_recv(), Ok(Ok(1))));
     }
 
@@ -214,10 +216,10 @@ mod tests {
         let mut calls = Calls::new();
         drop(call(&mut calls, 1, 0));
         let mut second = call(&mut calls, 1, 0);
-        assert_eq!(calls.offer(0, 1), None);
+        assert_eq!(calls.offer(0, 1, drop), None);
         assert!(matches!(second.try_recv(), Ok(Ok(1))));
         drop(call(&mut calls, 2, 0));
-        assert_eq!(calls.offer(1, 2), Some(2));
+        assert_eq!(calls.offer(1, 2, drop), Some(2));
         assert_eq!(calls.len(), 0);
         for _ in 0..10 * FEW.get() {
             drop(call(&mut calls, 3, 0));
@@ -230,7 +232,9 @@ mod tests {
         let (mut calls, of): (_, NumberOf<u8>) = (Calls::new(), |&number| Some(number.into()));
         calls.keeps_abandoned = true;
         (0..100).for_each(|number| drop((numbered(&mut calls, number, of), call(&mut calls, 100 + number as u8, 1))));
-        assert!((0..=u8::MAX).all(|number| calls.offer(1, number).is_some() && calls.was_abandoned == (number < 200)));
+        assert!(
+            (0..=u8::MAX).all(|number| calls.offer(1, number, drop).is_some() && calls.was_abandoned == (number < 200))
+        );
         assert_eq!(calls.len(), 0);
     }
 
@@ -240,7 +244,7 @@ mod tests {
         let (answer, mut broken) = oneshot::channel();
         calls.add(&1, Matcher::Predicate(Box::new(|_: &u8, _: &u8| panic!("no idea"))), answer, 0);
         let mut sound = call(&mut calls, 1, 0);
-        assert_eq!(calls.offer(0, 1), None);
+        assert_eq!(calls.offer(0, 1, drop), None);
         assert!(matches!(broken.try_recv(), Ok(Err(Error::AnswersPanicked(said))) if said == "no idea"));
         assert!(matches!(sound.try_recv(), Ok(Ok(1))));
     }
@@ -256,13 +260,13 @@ mod tests {
         let (mut calls, of): (_, NumberOf<u8>) = (Calls::new(), |&number| Some(number.into()));
         drop(numbered(&mut calls, 1, of));
         let mut open = [numbered(&mut calls, 1, of), call(&mut calls, 1, 1), numbered(&mut calls, 1, of)];
-        assert_eq!((calls.offer(0, 1), calls.offer(1, 2)), (Some(1), Some(2)));
+        assert_eq!((calls.offer(0, 1, drop), calls.offer(1, 2, drop)), (Some(1), Some(2)));
         for answered in &mut open {
-            assert_eq!(calls.offer(2, 1), None);
+            assert_eq!(calls.offer(2, 1, drop), None);
             assert!(matches!(answered.try_recv(), Ok(Ok(1))));
         }
         let mut broken = numbered(&mut calls, 1, |_| panic!("no idea"));
-        assert_eq!((calls.offer(3, 1), calls.len()), (Some(1), 0));
+        assert_eq!((calls.offer(3, 1, drop), calls.len()), (Some(1), 0));
         assert!(matches!(broken.try_recv(), Ok(Err(Error::AnswersPanicked(_)))));
     }
 
@@ -275,7 +279,7 @@ mod tests {
         };
         let mut calls = Calls::new();
         let open: Vec<_> = (0..10_000).map(|number| numbered(&mut calls, number, of)).collect();
-        assert!((0..10_000).rev().all(|number| calls.offer(1, number).is_none()));
+        assert!((0..10_000).rev().all(|number| calls.offer(1, number, drop).is_none()));
         assert_eq!((EXAMINED.get(), calls.len()), (open.len() as u64, 0));
         (0..20_000).for_each(|number| drop(numbered(&mut calls, number, of)));
         assert!(calls.len() <= FEW.get(), "{} abandoned calls are kept", calls.len());

@@ -412,21 +412,24 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         }
         self.process.show();
         self.rounds.after_batch(self.process.core.state(), save_duration);
-        tracing::trace!("releases");
-        self.release(Moment::Durable);
-        if let Some(error) = self.process.recovery.failure() {
-            self.calls.fail(&error);
-        }
+        // A caller on another thread may read the status as soon as it has seen an output.
         if steps > 0 {
             self.told.steps.fetch_add(steps, Relaxed);
             self.told.batches.fetch_add(1, Relaxed);
             self.meters.steps.increment(steps);
             self.meters.batches.increment(1);
         }
+        self.tell();
+        tracing::trace!("releases");
+        self.release(Moment::Durable);
+        if let Some(error) = self.process.recovery.failure() {
+            self.calls.fail(&error);
+        }
+        // The search for answers has also removed abandoned calls.
+        self.told.calls.store(self.calls.len(), Relaxed);
         self.process.check_invariants(self.progress.sent, self.progress.indicated);
         invariant!(self.acknowledgements.is_empty(), "a durable request is not acknowledged");
         invariant!(self.trouble.borrow().is_none(), "the node is reported as suspended although it has saved");
-        self.tell();
         Ok(())
     }
 
@@ -442,12 +445,13 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
 
     fn release(&mut self, moment: Moment) {
         let (sent, indicated) = (self.progress.sent, self.progress.indicated);
-        let Run { process, outbox, calls, indications, progress, .. } = self;
+        let Run { process, outbox, calls, indications, progress, told, .. } = self;
         let depart = |departure| match departure {
             Departure::Message { to, message } => {
                 if let Some(ledger) = &mut process.ledger {
                     ledger.check_message(to, &message);
                 }
+                told.sent.store(progress.sent + 1, Relaxed);
                 match process.timed.contains(progress.sent) {
                     true => outbox.send_from_timer(to, progress.sent, message),
                     false => outbox.send(to, progress.sent, message),
@@ -458,7 +462,8 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
                 if let Some(ledger) = &mut process.ledger {
                     ledger.check_indication();
                 }
-                if let Some(indication) = calls.offer(progress.indicated, indication)
+                if let Some(indication) =
+                    calls.offer(progress.indicated, indication, |left| told.calls.store(left, Relaxed))
                     && !(calls.was_abandoned && !indications.is_open() && indications.is_half_full())
                 {
                     indications.push(indication);
@@ -488,18 +493,17 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         }
         self.meters.sent.increment(self.progress.sent - sent);
         self.meters.indications.increment(self.progress.indicated - indicated);
+        self.meters.indications_waiting.set(self.indications.len() as f64);
     }
 
     fn tell(&self) {
         let (timers, calls) = (self.process.timers(), self.calls.len());
-        self.told.sent.store(self.progress.sent, Relaxed);
         self.told.taken.store(self.inbox.taken(), Relaxed);
         self.told.timers.store(timers, Relaxed);
         self.told.calls.store(calls, Relaxed);
         self.meters.timers.set(timers as f64);
         self.meters.messages_waiting.set(self.inbox.len() as f64);
         self.meters.requests_waiting.set(self.requests.len() as f64);
-        self.meters.indications_waiting.set(self.indications.len() as f64);
     }
 
     /// Closes the store, and waits until the transport has released its resources.
