@@ -5,8 +5,8 @@
 //!    [one entry](super::log::packed) of the log.
 //! 3. The machine's thread applies the commands, and fills the slots with their outputs.
 //!
-//! Each call keeps its own result, [timeout](timeouts) and cancellation. The key-value server has its machine within its
-//! actor, and so needs only a [proposer] instead of the driver and the machine's thread.
+//! Each call keeps its own result, [timeout](timeouts) and cancellation. The key-value server has its machine within
+//! its actor, and so needs only a [proposer] instead of the driver and the machine's thread.
 //!
 //! - **Thread:** all. The intake's lock is taken before that of a pack, and neither is held across a wait.
 //! - **Invariant:** a call reports that its command was not applied only if it has left its slot while the pack was not

@@ -88,6 +88,8 @@ impl<M: StateMachine> Proposer<M> {
             return reply;
         }
         answer.fail(&Error::Unavailable("the deadline has passed".into()));
+        // A pack that finds no room would otherwise stay after its callers have left.
+        self.intake.sweep();
         answer.await
     }
 
