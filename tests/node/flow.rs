@@ -18,6 +18,7 @@ use synod::runtime::{Handle, Node, Runnable};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
+use tokio::task::JoinSet;
 use tokio::time::sleep;
 
 const SIZE: usize = 64_000;
@@ -94,11 +95,19 @@ fn text(number: usize, size: usize) -> String {
     format!("{number:08}") + &"x".repeat(size - 8)
 }
 
+/// Callers that wait for room in the node's queue may overtake one another, so no more call at once than fit.
 fn burst(node: &Link, count: usize, size: usize) {
-    for number in 0..count {
-        let node = node.clone();
-        tokio::spawn(async move { node.request(Send { to: 1.into(), message: text(number, size) }).await });
-    }
+    const AT_ONCE: usize = 500;
+    let node = node.clone();
+    tokio::spawn(async move {
+        for first in (0..count).step_by(AT_ONCE) {
+            let request = |number| {
+                let node = node.clone();
+                async move { node.request(Send { to: 1.into(), message: text(number, size) }).await }
+            };
+            JoinSet::from_iter((first..count.min(first + AT_ONCE)).map(request)).join_all().await;
+        }
+    });
 }
 
 async fn receives(node: &Link, numbers: std::ops::Range<usize>, size: usize) {
