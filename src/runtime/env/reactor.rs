@@ -34,9 +34,6 @@ const HANDOVERS: u8 = 4;
 /// The longest time for which the shutdown of the application's runtime waits for the thread, whose disk may hang.
 const EXIT: Duration = Duration::from_secs(1);
 
-/// As much as a main thread has, on which the application may have tried its handlers.
-const STACK: usize = 8 << 20;
-
 /// Spawns tasks on the thread. The thread ends once its work is done, these tasks have ended, and no clone is left.
 #[derive(Clone)]
 pub struct Tasks(Arc<TasksInner>);
@@ -95,8 +92,10 @@ async fn start_boxed(name: String, work: Box<dyn FnOnce(&Reactor<'_>) + Send>) -
     let (running, exited) = mpsc::channel();
     // A subscriber that the caller has set for its own thread alone must get the events too.
     let subscriber = dispatcher::get_default(|current| (!current.is::<NoSubscriber>()).then(|| current.clone()));
-    let owner = Owner { name: name.clone(), subscriber, unused: unused.clone(), abandoned: abandoned.clone() };
-    Builder::new().name(name).stack_size(STACK).spawn(move || {
+    let application = tokio::runtime::Handle::current();
+    let owner =
+        Owner { name: name.clone(), application, subscriber, unused: unused.clone(), abandoned: abandoned.clone() };
+    Builder::new().name(name).spawn(move || {
         let _running: mpsc::Sender<()> = running;
         owner.run(work, started);
     })?;
@@ -215,6 +214,7 @@ impl Presence {
 /// The thread that owns the runtime.
 struct Owner {
     name: String,
+    application: tokio::runtime::Handle,
     subscriber: Option<Dispatch>,
     unused: CancellationToken,
     abandoned: CancellationToken,
@@ -223,6 +223,7 @@ struct Owner {
 impl Owner {
     fn run(self, work: impl FnOnce(&Reactor<'_>), started: oneshot::Sender<io::Result<tokio::runtime::Handle>>) {
         let _subscriber = self.subscriber.as_ref().map(dispatcher::set_default);
+        thread::share_pool_of(self.application.clone());
         let runtime = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
             Ok(runtime) => runtime,
             Err(error) => return drop(started.send(Err(error))),
@@ -231,9 +232,10 @@ impl Owner {
         std::thread::scope(|scope| {
             let stand_by = || {
                 let _subscriber = self.subscriber.as_ref().map(dispatcher::set_default);
+                thread::share_pool_of(self.application.clone());
                 presence.stand_by(&runtime);
             };
-            let builder = Builder::new().name(format!("{}-standby", self.name)).stack_size(STACK);
+            let builder = Builder::new().name(format!("{}-standby", self.name));
             let standby = match builder.spawn_scoped(scope, stand_by) {
                 Ok(standby) => standby.thread().clone(),
                 Err(error) => return drop(started.send(Err(error))),

@@ -2,13 +2,25 @@
 
 use super::simulated::{Process, thread as simulated};
 use super::stack;
+use std::cell::RefCell;
 use std::io;
 use std::sync::Arc;
 use std::sync::mpsc::{self, RecvTimeoutError, SendError, TryRecvError};
 use std::thread::{Builder, JoinHandle};
 use std::time::Duration;
+use tokio::runtime::Handle;
 use tokio::sync::{Notify, oneshot};
 use tokio::time::{sleep, timeout};
+
+thread_local! {
+    /// The runtime whose pool does this thread's blocking work, if that is not the current one.
+    static POOL: RefCell<Option<Handle>> = const { RefCell::new(None) };
+}
+
+/// Lets [`spawn_blocking`] on this thread use the pool of another runtime. Each further thread takes address space.
+pub fn share_pool_of(runtime: Handle) {
+    POOL.set(Some(runtime));
+}
 
 /// Starts a dedicated thread. While it waits or syncs a file, it must hold no lock that another thread takes.
 pub fn spawn(name: String, work: impl FnOnce() + Send + 'static) -> io::Result<JoinHandle<()>> {
@@ -32,7 +44,7 @@ pub fn spawn_blocking<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> super::BoxFuture<Result<T, String>> {
     let Some(process) = Process::current() else {
-        let task = tokio::task::spawn_blocking(work);
+        let task = POOL.with_borrow(Clone::clone).unwrap_or_else(Handle::current).spawn_blocking(work);
         return Box::pin(async { task.await.map_err(|error| error.to_string()) });
     };
     simulate_blocking(process, Builder::new(), work)
@@ -43,7 +55,7 @@ pub async fn spawn_blocking_deep<T: Send + 'static>(work: impl FnOnce() -> T + S
     if let Some(process) = Process::current() {
         return simulate_blocking(process, stack::deep(), || stack::enter_deep(work)).await;
     }
-    let runtime = tokio::runtime::Handle::current();
+    let runtime = Handle::current();
     let spawned = stack::deep().spawn(move || {
         let _context = runtime.enter();
         stack::enter_deep(work)
