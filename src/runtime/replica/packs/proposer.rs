@@ -22,7 +22,7 @@ use tokio::time::{Instant, timeout_at};
 /// it fits its window.
 const BATCH: usize = WINDOW / 4;
 
-/// The reason why a proposal has no output.
+/// The reason why a proposal has no output. It is exhaustive, so that the server must choose a status for a new one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unanswered {
     /// The log has no leader or no room. The command had no effect.
