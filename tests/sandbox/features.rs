@@ -1,12 +1,13 @@
 //! Feature negotiation, and the two features of a replica's log that are older than it.
 
 use crate::chain::Chain;
+use crate::registry::{Event, Leases, grant, live};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::time::Duration;
 use synod::runtime::host::{Announcement, Members};
 use synod::runtime::init;
-use synod::runtime::replica::{Options, Replicated, Sandbox, Upgrade};
+use synod::runtime::replica::{Error, Options, Replicated, Sandbox, Upgrade};
 use synod::runtime::store::Owner;
 use tokio::time::sleep;
 
@@ -115,6 +116,37 @@ async fn keys_age_by_the_date_until_the_last_member_has_the_key_clock_and_then_k
     for replica in [&two[0], &two[1], &last] {
         assert_eq!(replica.propose_with_key("key", (4, "again".into())).await.unwrap(), second);
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn timers_and_stored_events_wait_for_the_last_member() {
+    let cluster = Cluster { sandbox: Sandbox::new(3), root: tempfile::tempdir().unwrap() };
+    init(cluster.directory(0)).unwrap();
+    let open = async |id: usize| {
+        let options = Options::new(cluster.directory(id), id, (0..3).map(|id| cluster.sandbox.address(id)));
+        cluster.sandbox.run(id, Replicated::open(Leases::default(), options.timeout(SETTLE))).await.unwrap()
+    };
+    let founders = [open(0).await, open(1).await, open(2).await];
+    for replica in &founders {
+        replica.ready().await.unwrap();
+    }
+    for (id, replica) in founders.iter().enumerate() {
+        replica.shutdown().await.unwrap();
+        cluster.set_features(id, None);
+    }
+
+    let [first, _second] = [open(0).await, open(1).await];
+    first.propose(grant(1, 5)).await.unwrap();
+    sleep(SETTLE).await;
+    assert_eq!(live(&first).await, [1]);
+    first.shutdown().await.unwrap();
+    let first = open(0).await;
+    first.ready().await.unwrap();
+    assert!(matches!(first.watch::<Event>(0).await, Err(Error::EventsGone)));
+
+    let mut watch = first.watch::<Event>(1).await.unwrap();
+    let _third = open(2).await;
+    assert_eq!(watch.next().await.unwrap().1, [Event::Down(1)]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -19,6 +19,7 @@ mod new_variants;
 mod orchestrator;
 mod pbft_programs;
 mod pbft_types;
+mod registry;
 mod releases;
 mod replays;
 mod restarts;

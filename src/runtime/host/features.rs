@@ -33,6 +33,15 @@ const LONG_PARTS: &str = "long parts";
 /// An entry of a replica's log may have several commands.
 const PACKS: &str = "packs";
 
+/// A replica's commands may carry the leader's clock, and its log may fire timers.
+const TIMERS: &str = "timers";
+
+/// A replica's snapshots may have events.
+const EVENTS: &str = "events";
+
+/// A replica's log may replace a learner, and retire a silent voter.
+const HEALING: &str = "healing";
+
 /// What a node says about its release.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(default)]
@@ -52,7 +61,7 @@ impl Announcement {
     pub fn of_this_release() -> Self {
         let started = BTreeSet::from(BASELINE.map(String::from));
         let mut features = started.clone();
-        features.extend([KEY_CLOCK, NAMED_SESSIONS, LONG_PARTS, PACKS].map(String::from));
+        features.extend([KEY_CLOCK, NAMED_SESSIONS, LONG_PARTS, PACKS, TIMERS, EVENTS, HEALING].map(String::from));
         Announcement { version: Some(VERSION.into()), features, started, membership: 0 }
     }
 
@@ -123,6 +132,21 @@ impl Members {
     /// Returns whether all members can read an entry of a replica's log that has several commands.
     pub(in crate::runtime) fn has_packs(&self) -> bool {
         self.live().started.contains(PACKS)
+    }
+
+    /// Returns whether all members can read the entries and the notes that have the leader's clock.
+    pub(in crate::runtime) fn has_timers(&self) -> bool {
+        self.live().started.contains(TIMERS)
+    }
+
+    /// Returns whether all members can read a snapshot that has events.
+    pub(in crate::runtime) fn has_events(&self) -> bool {
+        self.live().started.contains(EVENTS)
+    }
+
+    /// Returns whether all members can read the entries that replace a learner or retire a voter.
+    pub(in crate::runtime) fn has_healing(&self) -> bool {
+        self.live().started.contains(HEALING)
     }
 
     /// Returns the version of Synod that each member has announced last, including this node. It is `None` for a member

@@ -111,6 +111,41 @@ impl Locks {
         Ok(self.claim(name, value, true).await?.expect("a call that waits is not turned away"))
     }
 
+    /// Runs `job` while this process leads the election `name`, and passes it the fencing token. Returns the job's
+    /// output, once the lock is released. `value` is that of [`campaign`](Self::campaign).
+    ///
+    /// If the lock is [lost](LeaseGuard::lost), the job's future is dropped. The process then campaigns again, and
+    /// starts the job anew with the next token. A job that blocks its thread cannot be stopped, so resources must
+    /// still check the token.
+    ///
+    /// # Errors
+    ///
+    /// See [`acquire`](Self::acquire).
+    ///
+    /// # Cancel safety
+    ///
+    /// Dropping the future drops the job, and releases the lock in the background.
+    #[doc(alias("singleton", "with_lock"))]
+    pub async fn lead<F: Future>(
+        &self,
+        name: &str,
+        value: &str,
+        mut job: impl FnMut(u64) -> F,
+    ) -> Result<F::Output, Error> {
+        loop {
+            let guard = self.campaign(name, value).await?;
+            let output = tokio::select! {
+                biased;
+                () = guard.lost() => None,
+                output = job(guard.token()) => Some(output),
+            };
+            guard.release().await;
+            if let Some(output) = output {
+                return Ok(output);
+            }
+        }
+    }
+
     /// Returns the holder of a lock or the leader of an election, linearizably. It may have failed within its lease.
     /// A holder that was [revoked](Self::revoke) does not count.
     ///

@@ -54,6 +54,9 @@ pub enum Error {
     /// The [key](super::Replica::propose_with_key) is new, and the keys that have not expired fill their
     /// [limit](super::Options::key_bytes).
     TooManyKeys,
+    /// A [watch](super::Replicated::watch) cannot continue from its index without missing events. Read the state again,
+    /// and watch from the index of that read.
+    EventsGone,
 }
 
 /// Whether the command of a failed call was applied. The three cases (no, yes, unknown) are exhaustive.
@@ -119,6 +122,10 @@ impl Display for Error {
             ),
             Error::TooManyKeys => f.write_str(
                 "there is no room for a new key; retry once older keys have expired, or raise Options::key_bytes",
+            ),
+            Error::EventsGone => f.write_str(
+                "the events after this index are gone, or it is not an index of this cluster; read the state again, \
+                 and watch from the index of that read",
             ),
             Error::Removed => f.write_str(
                 "this replica was removed from the cluster; use another (its machine can join again with an empty \

@@ -10,7 +10,8 @@
 //! | keeps its state on disk | [`DiskStateMachine`] | [`Replica::open_on_disk`] |
 //!
 //! [`Replica::open`] runs a [`StateMachine`](crate::consensus::replicated_log::StateMachine) of the model checker,
-//! which `synod::testing::check_machine` tests. `docs/use/replica.md` is the guide.
+//! which `synod::testing::check_machine` tests. `docs/use/replica.md` is the guide. A `MemoryStateMachine` also has
+//! [watches](Replicated::watch) and [timers](Context::schedule).
 //!
 //! ```
 //! use std::collections::HashMap;
@@ -108,8 +109,9 @@
 //! # What is checked
 //!
 //! The engines are the model-checked actors, unchanged. They provide ordering, deduplication of proposals, reads, log
-//! compaction and joint consensus. The activation of a version has its own model. The rest of this module, including
-//! snapshot transfer, is tested in `runtime::scenario` and on real nodes, and is not model-checked.
+//! compaction and joint consensus. The activation of a version and the removal of silent voters have their own models.
+//! The rest of this module, including snapshot transfer, events and timers, is tested in simulations and on real
+//! nodes, and is not model-checked.
 
 // Each group depends only on `error`, `limits` and the groups before it in this order: values, storage, machine,
 // members, versions, log, shared with packs, applier, driver, calls, locks, start, testing.
@@ -136,6 +138,7 @@ pub use super::host::next_configuration;
 pub use calls::handle::Replica;
 pub use calls::replicated::Replicated;
 pub use calls::session::Session;
+pub use calls::watch::Watch;
 pub use error::{Error, MachineError, Outcome};
 pub use log::engine::Engine;
 pub use log::figures::Role;

@@ -93,9 +93,16 @@ impl Applier {
         self.release();
         let is_urgent = committed.is_awaited();
         self.held = Some((committed, bytes));
-        if is_urgent || bytes > self.shared.settings.limits.batch() / 8 || self.shared.machine.subscribers.any() {
+        if is_urgent || bytes > self.shared.settings.limits.batch() / 8 || self.is_observed() {
             self.release();
         }
+    }
+
+    /// Returns whether a stream, a watcher or the task that fires timers waits for the effects of commands.
+    fn is_observed(&self) -> bool {
+        let machine = &self.shared.machine;
+        let fires_timers = || machine.agenda.borrow().is_some() && self.shared.leader() == Some(self.shared.id);
+        machine.subscribers.any() || machine.feed.has_watchers() || fires_timers()
     }
 
     /// Hands over the commands that were held back.

@@ -27,7 +27,7 @@ use crate::runtime::replica::packs::timeouts;
 use crate::runtime::replica::shared::Shared;
 use crate::runtime::replica::shared::call::{Committed, Export, Input, Task};
 use crate::runtime::replica::storage::NoSpace;
-use crate::runtime::replica::storage::journal::Journal;
+use crate::runtime::replica::storage::journal::{Journal, Omissions};
 use crate::runtime::replica::values::encoding::{Chunks, Unencodable};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -59,6 +59,8 @@ pub(super) struct Thread<A: Application> {
     applied: u64,
     /// A replicated time that is no earlier than that of any applied command. It is 0 until the first envelope.
     time: u64,
+    /// The horizon and the end of the events that the watchers have.
+    published_events: (u64, u64),
     /// The bytes of commands since the last flush.
     unflushed: u64,
     deferred: flushes::Deferred,
@@ -92,6 +94,7 @@ impl<A: Application> Thread<A> {
             machine,
             applied,
             time: 0,
+            published_events: (0, 0),
             unflushed: 0,
             deferred: flushes::Deferred::default(),
             progress: (applied, Instant::now()),
@@ -316,7 +319,8 @@ impl<A: Application> Thread<A> {
     fn saving<T>(&mut self, method: impl FnOnce(&mut A) -> T) -> T {
         self.answers.send();
         if let Some(journal) = self.machine.journal_mut() {
-            journal.refuses_long_parts = !self.shared.members.has_long_parts();
+            let members = &self.shared.members;
+            journal.omissions = Omissions { long_parts: !members.has_long_parts(), events: !members.has_events() };
         }
         self.shared.machine.is_saving.store(!A::IS_ON_DISK, Relaxed);
         let began = Instant::now();

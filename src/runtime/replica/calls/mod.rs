@@ -10,6 +10,7 @@ pub mod proposal;
 pub mod reconfigure;
 pub mod replicated;
 pub mod session;
+pub mod watch;
 
 // The links in the documentation of this group name public items through `super`.
 #[cfg(doc)]

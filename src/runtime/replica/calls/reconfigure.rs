@@ -75,11 +75,43 @@ impl<C, O> Replica<C, O> {
     ///
     /// # Errors
     ///
-    /// See [`add_voter`](Self::add_voter). A replica cannot remove itself, since it would not learn the outcome.
-    /// [`Error::Invalid`] if this replica cannot reach a majority of the voters that would remain.
+    /// See [`add_voter`](Self::add_voter). [`Error::Invalid`] if `id` is this replica, which must
+    /// [`leave`](Self::leave) instead, or if it cannot reach a majority of the voters that would remain.
     pub async fn remove(&self, id: usize) -> Result<(), Error> {
         self.check_majority_without(id).await?;
         self.force_remove(id).await
+    }
+
+    /// Removes this replica from the cluster, and returns once it has stopped. It may be the leader. Raft only.
+    ///
+    /// Call it in place of [`shutdown`](Self::shutdown) on a machine that will not return. Its directory cannot be used
+    /// again. A lock that it still holds passes on when the lease expires.
+    ///
+    /// # Errors
+    ///
+    /// See [`add_voter`](Self::add_voter). [`Error::Invalid`] if this is the last voter, or if it cannot reach a
+    /// majority of the voters that would remain. The call can be repeated after any error.
+    ///
+    /// # Cancel safety
+    ///
+    /// If the future is dropped, the replica may still be removed.
+    pub async fn leave(&self) -> Result<(), Error> {
+        if self.shared.settings.engine == Engine::MultiPaxos {
+            return Err(Error::Invalid(FIXED_MEMBERS.into()));
+        }
+        let id = self.shared.id;
+        let request = async {
+            self.check_majority_without(id).await?;
+            self.record(id, self.shared.members.generation(), Role::Removed).await?;
+            let cause = timeout(self.shared.settings.timeout, self.stopped()).await.unwrap_or_else(|_| incomplete(id));
+            Err(Error::Unknown(cause.into()))
+        };
+        let result = request.await;
+        // The replica may stop before it gets the answer to its request.
+        match *self.shared.driver.end.borrow() {
+            Some(Error::Removed) => Ok(()),
+            _ => result,
+        }
     }
 
     /// Records the removal of a replica even if the remaining voters have no reachable majority. The leader completes
@@ -100,14 +132,7 @@ impl<C, O> Replica<C, O> {
             self.permit(address).await?;
         }
         let generation = self.shared.log.view.borrow().generations.of(id);
-        let command = match generation {
-            0 => Command::Member(id, role.clone()),
-            _ => Command::Reuse(Box::new(Reuse::Change { id, generation, role: role.clone() })),
-        };
-        match self.call(Action::Change(command)).await {
-            Ok(_) | Err(Error::OutputLost) => {}
-            Err(error) => return Err(error),
-        }
+        self.record(id, generation, role.clone()).await?;
         let mut view = self.shared.log.view.clone();
         let is_done = |view: &View| match view.generations.of(id) == generation {
             true => !view.configuration.is_joint() && role.is_in(view.configuration, id.into()),
@@ -116,12 +141,21 @@ impl<C, O> Replica<C, O> {
         let cause = match timeout(self.shared.settings.timeout, async { view.wait_for(is_done).await.is_ok() }).await {
             Ok(true) => return Ok(()),
             Ok(false) => self.stopped().await,
-            Err(_) => Error::Unavailable(format!(
-                "the change of replica {id} is recorded but not complete; it continues once a majority and any new \
-                 voter are running and have caught up"
-            )),
+            Err(_) => incomplete(id),
         };
         Err(Error::Unknown(cause.into()))
+    }
+
+    /// Commits the role of one holder of an ID to the roster.
+    async fn record(&self, id: usize, generation: u64, role: Role) -> Result<(), Error> {
+        let command = match generation {
+            0 => Command::Member(id, role),
+            _ => Command::Reuse(Box::new(Reuse::Change { id, generation, role })),
+        };
+        match self.call(Action::Change(command)).await {
+            Ok(_) | Err(Error::OutputLost) => Ok(()),
+            Err(error) => Err(error),
+        }
     }
 
     /// Refuses an address that this replica may not dial, because it could not start again with such a member.
@@ -170,7 +204,7 @@ impl<C, O> Replica<C, O> {
             return Some(format!("there is no replica {id}"));
         }
         let Some(address) = role.address() else {
-            return (id == self.shared.id).then(|| format!("replica {id} cannot remove itself; call another replica"));
+            return (id == self.shared.id).then(|| format!("replica {id} cannot remove itself; call leave instead"));
         };
         let other = self.members().into_iter().find(|member| member.id != id && member.address == address);
         let taken = other.map(|other| format!("replica {} has the address {address}; remove it first", other.id));
@@ -178,4 +212,11 @@ impl<C, O> Replica<C, O> {
         let long = (address.len() > 260).then(|| "the address is longer than 260 bytes".to_string());
         long.or_else(|| no_address(address)).or(taken)
     }
+}
+
+fn incomplete(id: usize) -> Error {
+    Error::Unavailable(format!(
+        "the change of replica {id} is recorded but not complete; it continues once a majority and any new voter are \
+         running and have caught up"
+    ))
 }

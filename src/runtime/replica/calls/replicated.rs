@@ -11,8 +11,9 @@ use tokio::sync::oneshot;
 
 /// A running replica of a [`MemoryStateMachine`]. See [the module](crate::runtime::replica) for an example.
 ///
-/// It dereferences to a [`Replica`], which proposes commands and has all other calls. Only reads differ, because this
-/// machine has its own type for queries. Clones are cheap, and share the replica.
+/// It dereferences to a [`Replica`], which proposes commands and has all other calls. Reads differ, because this
+/// machine has its own type for queries. It also has [watches](Self::watch) and locks. Clones are cheap, and share the
+/// replica.
 pub struct Replicated<M: MemoryStateMachine>(pub(crate) Replica<M::Command, M::Output>);
 
 impl<M: MemoryStateMachine> Replicated<M> {
@@ -31,7 +32,22 @@ impl<M: MemoryStateMachine> Replicated<M> {
     ///
     /// See [`read`](Self::read).
     pub async fn read_indexed(&self, query: M::Query) -> Result<(u64, M::Answer), Error> {
-        self.query(query, Action::Read).await
+        self.read_with(|machine| machine.query(query)).await
+    }
+
+    /// Calls a function on the state, linearizably. Returns the index of the last command that it has seen, from which
+    /// a [watch](Self::watch) can continue, and its result.
+    ///
+    /// The function runs on the machine's thread, so commands wait for it. A panic fails only this call.
+    ///
+    /// # Errors
+    ///
+    /// See [`read`](Self::read).
+    pub async fn read_with<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&M) -> T + Send + 'static,
+    ) -> Result<(u64, T), Error> {
+        self.run(read, Action::Read).await
     }
 
     /// Answers a query from this replica's state, which may be out of date. See [`Replica::read_stale`].
@@ -40,14 +56,18 @@ impl<M: MemoryStateMachine> Replicated<M> {
     ///
     /// See [`read`](Self::read).
     pub async fn read_stale(&self, query: M::Query) -> Result<(u64, M::Answer), Error> {
-        self.query(query, |task| self.0.shared.stale_read(task)).await
+        self.run(|machine| machine.query(query), |task| self.0.shared.stale_read(task)).await
     }
 
-    async fn query(&self, query: M::Query, action: impl FnOnce(Task) -> Action) -> Result<(u64, M::Answer), Error> {
+    async fn run<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&M) -> T + Send + 'static,
+        action: impl FnOnce(Task) -> Action,
+    ) -> Result<(u64, T), Error> {
         let (reply, mut answer) = oneshot::channel();
         let task = move |machine: &dyn Any| {
             if let Some(machine) = machine.downcast_ref::<M>() {
-                let _ = reply.send(machine.query(query));
+                let _ = reply.send(read(machine));
             }
         };
         let (index, _) = self.0.call(action(Task::Query(Box::new(task)))).await?;

@@ -9,7 +9,9 @@
 mod answers;
 mod clocks;
 mod deployment;
+mod healing;
 mod invariants;
+mod leader_clock;
 mod leadership;
 mod locks;
 mod pending;
@@ -20,6 +22,8 @@ mod submit;
 
 use clocks::Clocks;
 use deployment::Deployment;
+use healing::Contacts;
+use leader_clock::LeaderClock;
 use leadership::Transfers;
 use locks::Locks;
 use pending::{Purpose, Requests};
@@ -82,6 +86,8 @@ pub(crate) struct Driver {
     notes: VecDeque<(Id, Note)>,
     /// The requests that the engine has.
     requests: Requests,
+    /// The time of the request that is not durable yet.
+    submitted_at: Option<Instant>,
     /// Whether a request was refused since the last tick.
     is_paused: bool,
 
@@ -99,9 +105,11 @@ pub(crate) struct Driver {
     prober: Prober,
     reconciler: Option<Reconciler>,
     promotions: Promotions,
+    contacts: Contacts,
     transfers: Transfers,
 
     clocks: Clocks,
+    leader_clock: LeaderClock,
     /// Whether this replica or a peer needs the time. An application without it sends no notes for it.
     reads_clocks: bool,
     /// Whether the first pack in a queue waits for the time.
@@ -131,9 +139,11 @@ impl Driver {
     ) -> Self {
         // The read also shows a later member whether the cluster has any commands.
         let needs_read = readiness.stored > 0 || shared.machine.awaits_state.load(Relaxed);
+        let incarnation = env::random();
         Driver {
             deployment: Deployment::new(program, shared.settings.participant.is_withdrawing()),
             clocks: Clocks::new(shared.id.into()),
+            leader_clock: LeaderClock::new(incarnation),
             reads_clocks: shared.settings.declared.can_read_time || shared.settings.declared.retries == Retries::Keys,
             is_missing_time: false,
             node,
@@ -147,14 +157,16 @@ impl Driver {
             own_command: None,
             notes: VecDeque::new(),
             requests: Requests::new(),
+            submitted_at: None,
             is_paused: false,
             readiness,
             reported: Some(readiness),
             unverified: needs_read.then_some(readiness.stored),
             failure: None,
-            prober: Prober::new(Instant::now(), env::random()),
+            prober: Prober::new(Instant::now(), incarnation),
             reconciler: None,
             promotions: Promotions::default(),
+            contacts: Contacts::new(),
             transfers: Transfers::default(),
         }
     }
@@ -226,6 +238,7 @@ impl Driver {
                 _ = rounds.tick() => self.on_round(),
                 (first, result) = durable => {
                     submission = None;
+                    self.submitted_at = None;
                     // Refusals come before the next batch, which keeps calls in order.
                     self.drain();
                     match result {
@@ -343,6 +356,7 @@ impl Driver {
 
     fn on_tick(&mut self) {
         self.check_packs();
+        self.confirm_stopwatch();
         self.is_paused = false;
         self.applier.release();
         self.readiness.is_hung = self.applier.is_hung();
@@ -366,6 +380,7 @@ impl Driver {
             self.notes.extend(peers.map(|peer| (peer, Note::Roster(roster.clone()))));
         }
         self.read_all_clocks();
+        self.heal();
     }
 
     /// Passes the membership to the host.
@@ -376,6 +391,7 @@ impl Driver {
         }
         self.shared.members.follow(&view.roster.addresses(), view.configuration, !view.is_changing);
         self.compare_programs(0);
+        self.confirm_stopwatch();
         // The first command would otherwise wait for the next tick.
         self.read_new_clocks();
         self.senders.status.report(&self.shared);

@@ -2,12 +2,14 @@
 
 use super::Driver;
 use super::clocks::Now;
+use super::leader_clock::Measurement;
 use crate::runtime::env::{self, lock};
 use crate::runtime::replica::log::actor::Note;
 use crate::runtime::replica::log::clock_note::ClockNote;
 use crate::runtime::replica::machine::application::Retries;
 use crate::runtime::replica::shared::call::Action;
 use stateright::actor::Id;
+use std::mem::discriminant;
 use tokio::time::Instant;
 
 /// What the commands of one batch get.
@@ -19,6 +21,9 @@ pub(super) struct Stamp {
     is_for_all: bool,
     /// Whether a member may lack the clock of the keys. A caller cannot know that before the replica is admitted.
     has_dated_keys: bool,
+    /// Whether the indices of a restored cluster have yet to continue from the date.
+    must_jump: bool,
+    measurement: Measurement,
 }
 
 impl Stamp {
@@ -31,7 +36,8 @@ impl Stamp {
             return true;
         }
         // A tick must not carry a wrong date into the time of an idle cluster. The log raises this earliest time.
-        if command.is_tick() {
+        // Before a jump it needs the date, or a read would return an index of the former cluster.
+        if command.is_tick() && !self.must_jump {
             command.set_time(1);
             return true;
         }
@@ -40,6 +46,9 @@ impl Stamp {
             command.make_dated();
         }
         command.set_time(time);
+        let Some(envelope) = command.envelope.as_mut().filter(|envelope| envelope.has_command()) else { return true };
+        let Measurement::Ready(reading) = self.measurement else { return false };
+        envelope.set_reading(reading);
         true
     }
 }
@@ -48,10 +57,11 @@ impl Driver {
     pub(super) fn stamp(&mut self) -> Stamp {
         let configuration = self.shared.log.view.borrow().configuration;
         let time = self.reads_clocks.then(|| self.clocks.time(configuration, now())).flatten();
-        let is_for_all = self.shared.settings.declared.can_read_time || lock(&self.shared.log.figures).must_jump;
+        let must_jump = lock(&self.shared.log.figures).must_jump;
+        let is_for_all = self.shared.settings.declared.can_read_time || must_jump;
         let has_dated_keys =
             self.shared.settings.declared.retries == Retries::Keys && !self.shared.members.has_key_clock();
-        Stamp { time, is_for_all, has_dated_keys }
+        Stamp { time, is_for_all, has_dated_keys, must_jump, measurement: self.measure() }
     }
 
     /// A command waits for the time.
@@ -62,6 +72,7 @@ impl Driver {
 
     /// Requests the readings that are missing, which commands may be waiting for.
     pub(super) fn read_new_clocks(&mut self) {
+        self.read_missing_leader_clock();
         self.read_clocks(|driver, peer| !driver.clocks.has_read(peer));
     }
 
@@ -69,6 +80,7 @@ impl Driver {
         if self.is_missing_time && self.has_queued_packs() {
             self.shared.note("commands wait for the clocks of a majority; check that it is reachable".into());
         }
+        self.read_leader_clock();
         self.read_clocks(|_, _| true);
     }
 
@@ -94,14 +106,19 @@ impl Driver {
                 self.send_clock_note(peer, ClockNote::Response(reading));
             }
             ClockNote::Response(reading) => self.clocks.record(peer, reading, now()),
+            ClockNote::LeaderRequest(asked) => {
+                if let Some(reading) = self.shared.reading_as_leader() {
+                    self.send_clock_note(peer, ClockNote::LeaderResponse(asked, reading));
+                }
+            }
+            ClockNote::LeaderResponse(asked, reading) => self.leader_clock.record(asked, reading),
         }
     }
 
     /// Takes the place of an unsent note of the same kind, so that none pile up while the node is busy.
-    fn send_clock_note(&mut self, peer: Id, note: ClockNote) {
-        let is_request = |note: &ClockNote| *note == ClockNote::Request;
+    pub(super) fn send_clock_note(&mut self, peer: Id, note: ClockNote) {
         self.notes.retain(|(to, queued)| {
-            !matches!(queued, Note::Clock(queued) if *to == peer && is_request(queued) == is_request(&note))
+            !matches!(queued, Note::Clock(queued) if *to == peer && discriminant(queued) == discriminant(&note))
         });
         self.notes.push_back((peer, Note::Clock(note)));
     }

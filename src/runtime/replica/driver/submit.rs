@@ -14,6 +14,7 @@ use crate::runtime::replica::packs::intake::OpenProposals;
 use crate::runtime::replica::packs::pack::Pack;
 use crate::runtime::replica::shared::call::Action;
 use std::sync::LazyLock;
+use tokio::time::Instant;
 
 type Batch = Vec<raft::Request<Command>>;
 
@@ -37,6 +38,7 @@ impl Driver {
         } else {
             Request::Engine(Some(self.next_batch()).filter(|batch| !batch.is_empty())?)
         };
+        self.submitted_at = Some(Instant::now());
         let node = self.node.clone();
         Some(Box::pin(async move { (first, node.request(request).await) }))
     }

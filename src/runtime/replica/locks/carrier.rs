@@ -1,4 +1,4 @@
-//! Carries operations on locks, and the ticks of idempotency keys, to the log of a replica.
+//! Carries operations on locks, the ticks of clocks and the firings of timers to the log of a replica.
 
 use crate::runtime::codec::Encoding;
 use crate::runtime::env::lock;
@@ -13,7 +13,6 @@ use crate::runtime::replica::values::envelope::Request;
 use crate::runtime::replica::values::lock::{Change, Operation};
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::tagged::Tagged;
-use crate::service::idempotency::Tick;
 use std::sync::Arc;
 
 /// A way to the log of a replica of any machine in memory. It does not keep the replica running.
@@ -53,9 +52,17 @@ impl Carrier {
         }
     }
 
-    /// Replicates a tick, and waits until the machine has aged its keys.
-    pub(super) async fn tick(&self, tick: Tick) -> Result<(), Error> {
-        self.shared.call(Action::Propose(self.without_command(Request::Tick(tick)))).await.map(drop)
+    /// Replicates a request several times in a row, and waits until the machine has applied all of them.
+    pub(super) async fn repeat(&self, request: Request, times: usize) -> Result<(), Error> {
+        let shared = &self.shared;
+        shared.check_files()?;
+        let entry = self.without_command(request);
+        let answers = Vec::from_iter((0..times).map(|_| shared.intake.add(Action::Propose(entry.clone()))));
+        for answer in answers {
+            let Some(answer) = answer else { return Err(shared.stopped().await) };
+            answer.await?;
+        }
+        Ok(())
     }
 
     pub(super) fn is_leader(&self) -> bool {

@@ -1,6 +1,7 @@
 //! Advances the clock on which [idempotency keys](crate::service::idempotency) age, with the monotonic clock of leases.
 
 use super::carrier::Carrier;
+use crate::runtime::replica::values::envelope::Request;
 use crate::service::idempotency::Timer;
 use tokio::time::sleep;
 
@@ -20,7 +21,7 @@ pub(super) async fn run(carrier: &Carrier) {
             && carrier.is_leader()
         {
             // If this fails, the tick is still due.
-            let _ = carrier.tick(tick).await;
+            let _ = carrier.repeat(Request::Tick(tick), 1).await;
             // The next measurement starts at once, or each tick would lose a period.
             poll();
         }

@@ -1,9 +1,10 @@
 //! Counts down the leases in a replica's copy of the table, and on the leader expires them.
 
 use super::carrier::Carrier;
-use super::key_clock;
 use super::timers::Timers;
+use super::{firing, key_clock};
 use crate::runtime::env::{self, Tunable};
+use crate::runtime::replica::calls::watch::wake_watchers;
 use crate::runtime::replica::shared::Shared;
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,6 +23,8 @@ pub(crate) async fn run(shared: Arc<Shared>) {
         _ = carrier.shared.stopped() => {}
         () = count_down(&carrier) => {}
         () = key_clock::run(&carrier) => {}
+        () = firing::run(&carrier) => {}
+        () = wake_watchers(&carrier.shared) => {}
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::packed::Packed;
 use crate::runtime::env::invariant;
+use crate::runtime::replica::members::healing::Healing;
 use crate::runtime::replica::members::reuse::Reuse;
 use crate::runtime::replica::members::roster::{Join, Role};
 use crate::runtime::replica::values::encoding::Blob;
@@ -28,6 +29,7 @@ pub(crate) enum Command {
     Reuse(Box<Reuse>),
     /// Several commands, which take consecutive indices.
     Pack(Packed),
+    Healing(Box<Healing>),
     /// The marker at which replicas compare their states. It must stay last, because it has no stored position.
     #[serde(skip)]
     Compare,
@@ -64,7 +66,11 @@ impl From<Logged> for Command {
 impl Command {
     /// Returns the reused ID and the generation that this command assigns.
     pub fn assignment(&self) -> Option<(usize, u64)> {
-        if let Command::Reuse(reuse) = self { reuse.assignment() } else { None }
+        match self {
+            Command::Reuse(reuse) => reuse.assignment(),
+            Command::Healing(healing) => healing.assignment(),
+            _ => None,
+        }
     }
 
     pub fn weight(&self) -> u64 {
@@ -74,6 +80,7 @@ impl Command {
             Command::Pack(packed) => packed.summary().weight,
             Command::Join(join) => (size_of::<Join>() + join.address.len()) as u64,
             Command::Reuse(reuse) => (size_of::<Reuse>() + reuse.address().map_or(0, str::len)) as u64,
+            Command::Healing(healing) => (size_of::<Healing>() + healing.address().map_or(0, str::len)) as u64,
             Command::Report(_) => size_of::<Report>() as u64,
             Command::Member(_, role) => (size_of::<Command>() + role.address().map_or(0, str::len)) as u64,
             Command::Confirm(_) | Command::Compare => size_of::<Command>() as u64,
@@ -130,8 +137,9 @@ impl Logged {
         }
     }
 
+    /// Returns whether it only advances a monotonic clock.
     pub fn is_tick(&self) -> bool {
-        self.envelope.as_ref().is_some_and(|envelope| matches!(envelope.request, Request::Tick(_)))
+        self.envelope.as_ref().is_some_and(|envelope| matches!(envelope.request, Request::Tick(_) | Request::Elapse(_)))
     }
 
     pub fn has_command(&self) -> bool {

@@ -202,7 +202,7 @@ impl StandIn {
     fn commit_pack(&mut self, packed: &Packed) -> Output {
         let first = self.index + 1;
         if self.must_jump {
-            // The indices jump at one of the commands.
+            // The indices jump at the first command, with its own date.
             for logged in packed.commands() {
                 self.commit(logged);
             }
@@ -217,8 +217,7 @@ impl StandIn {
 
     /// Gives a command its index and its final time.
     fn commit(&mut self, mut logged: Logged) -> Output {
-        // A tick has no date, and no client sees its index.
-        if self.must_jump && !logged.is_tick() {
+        if self.must_jump {
             self.must_jump = false;
             // The replicated time may be that of the backup, which is the same at each restore.
             self.numbering.jump(self.index, logged.time());
@@ -266,6 +265,10 @@ impl StateMachine for StandIn {
             Command::Reuse(reuse) => {
                 let generations = Arc::make_mut(&mut self.generations);
                 Output::Member(reuse.apply(Arc::make_mut(&mut self.roster), generations))
+            }
+            Command::Healing(healing) => {
+                let generations = Arc::make_mut(&mut self.generations);
+                Output::Member(healing.apply(Arc::make_mut(&mut self.roster), generations))
             }
             Command::Confirm(version) => {
                 Arc::make_mut(&mut self.versions).confirm(*version);

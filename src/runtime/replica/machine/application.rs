@@ -132,8 +132,10 @@ pub(crate) enum Effect<O> {
     KeysFull,
     /// It was an operation on the locks.
     Lock,
-    /// It has advanced the clock of the keys.
+    /// It has only advanced a clock.
     Tick,
+    /// The machine has applied this command of a timer.
+    Fired(Blob),
 }
 
 /// A committed command.

@@ -123,7 +123,7 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
     /// The log gives every command after the first envelope its final time, so nothing must be stored for it here.
     fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<M::Output>, MachineError> {
         let time = invocation.envelope.map_or(0, |envelope| envelope.time);
-        let context = Context::on_replica(invocation.index, invocation.version, time, None);
+        let context = Context::on_disk(invocation.index, invocation.version, time);
         self.machine.apply_with(&context, encoding::decode(invocation.command)?).map(Effect::Applied)
     }
 

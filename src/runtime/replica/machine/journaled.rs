@@ -2,13 +2,14 @@
 
 use super::application::{Application, Declared, Effect, Invocation, Retries};
 use super::context::Context;
+use super::events;
 use super::keys::Name;
 use super::locks::queues::Queues;
 use super::output_codec::OutputCodec;
 use super::runtime_state::RuntimeState;
 use crate::runtime::codec::{Digest, Encoding, Format, Specimen};
 use crate::runtime::replica::error::MachineError;
-use crate::runtime::replica::storage::journal::{CHUNK, Journal, Snapshot};
+use crate::runtime::replica::storage::journal::{CHUNK, Journal, Omissions, Snapshot};
 use crate::runtime::replica::storage::recorded_digest::{RecordedDigest, ReplayDiffers};
 use crate::runtime::replica::storage::state_file::Medium;
 use crate::runtime::replica::values::encoding::{self, Blob, Chunks, OwnedChunks, Parts};
@@ -34,6 +35,8 @@ pub(crate) trait State: Sized + Send + 'static {
     fn snapshot(&self, size: usize, encoding: Encoding) -> Result<OwnedChunks, MachineError>;
     /// Returns a machine with the state of a snapshot.
     fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError>;
+    /// Takes over what no snapshot has, from the machine that this one replaces.
+    fn keep_local_fields(&mut self, _former: &mut Self) {}
     fn digest(&self) -> Result<Digest, MachineError>;
     fn specimen(&self) -> Box<dyn Specimen + '_>;
     /// Adds the state to the checksum of the origin, which must be the same in every process and release.
@@ -50,14 +53,27 @@ pub(crate) struct Journaled<S> {
 struct Whole<S> {
     runtime: RuntimeState,
     state: S,
+    /// See [`Options::event_bytes`](super::Options::event_bytes).
+    event_bytes: u64,
 }
 
 impl<S: State> Whole<S> {
-    /// Returns the state of a snapshot, whose parts are in the program's version.
-    fn restored(&self, parts: Parts<'_>, upgrades: &Upgrades) -> Result<Self, MachineError> {
+    /// Takes the state of the snapshot with this index, whose parts are in the program's version.
+    fn restore(&mut self, index: u64, parts: Parts<'_>, upgrades: &Upgrades) -> Result<(), MachineError> {
         let mut parts = parts.peekable();
-        let runtime = RuntimeState::read(&mut parts, upgrades)?;
-        Ok(Whole { runtime, state: self.state.restored(&mut parts)? })
+        let runtime = RuntimeState::read(index, &mut parts, upgrades)?;
+        let mut state = self.state.restored(&mut parts)?;
+        state.keep_local_fields(&mut self.state);
+        self.state = state;
+        self.runtime = runtime;
+        self.runtime.events.trim(self.event_bytes);
+        Ok(())
+    }
+
+    fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<S::Output>, MachineError> {
+        let effect = self.runtime.apply(&mut self.state, invocation);
+        self.runtime.events.trim(self.event_bytes);
+        effect
     }
 
     /// Takes a snapshot for a program of this version.
@@ -66,11 +82,11 @@ impl<S: State> Whole<S> {
         size: usize,
         encoding: Encoding,
         version: u32,
-        refuses_long_parts: bool,
+        omissions: Omissions,
     ) -> Result<OwnedChunks, MachineError> {
-        let own = self.runtime.parts(version).map(Ok);
+        let own = self.runtime.parts(version, omissions).map(Ok);
         let mut state = self.state.snapshot(size, encoding)?;
-        if refuses_long_parts {
+        if omissions.long_parts {
             state = encoding::refuse_long::<S>(state)?;
         }
         Ok(Box::new(encoding::rechunk(own, size).chain(state)))
@@ -96,15 +112,20 @@ impl<S: State> Whole<S> {
             command = upgrades.command(tag, &command)?.into_owned();
         }
         let invocation = Invocation { index, version: tag.version, envelope, command: command.bytes(), stored };
-        self.runtime.apply(&mut self.state, invocation).map(drop)
+        self.apply(invocation).map(drop)
     }
 }
 
 impl<S: State> Journaled<S> {
     pub fn new(state: S) -> Self {
-        let whole = Whole { runtime: RuntimeState::default(), state };
+        let whole = Whole { runtime: RuntimeState::default(), state, event_bytes: events::DEFAULT_BYTES };
         let journal = Journal::new(Medium::default(), Upgrades::default(), 0);
         Journaled { whole, journal, numbering: Numbering::default() }
+    }
+
+    pub fn with_event_bytes(mut self, bytes: u64) -> Self {
+        self.whole.event_bytes = bytes;
+        self
     }
 
     fn replay(&mut self) -> Result<(), MachineError> {
@@ -115,7 +136,7 @@ impl<S: State> Journaled<S> {
         upgrades.since(header.tag)?;
         let mut parts = encoding::parts(reader.chunks()).map(|part| upgrades.part(header.tag, part?)).peekable();
         if header.index > 0 || parts.peek().is_some() {
-            self.whole = self.whole.restored(&mut parts, &upgrades)?;
+            self.whole.restore(self.numbering.index(header.index), &mut parts, &upgrades)?;
         }
         drop(parts);
         let mut apply = |index, tag, entry: &[u8]| {
@@ -129,8 +150,8 @@ impl<S: State> Journaled<S> {
     /// Calls a method of the journal that may take a snapshot.
     fn with_journal<T>(&mut self, method: impl FnOnce(&mut Journal, Snapshot<'_>) -> T) -> T {
         let version = self.journal.upgrades.version();
-        let refuses_long_parts = self.journal.refuses_long_parts;
-        let snapshot = |encoding| self.whole.snapshot(CHUNK.get(), encoding, version, refuses_long_parts);
+        let omissions = self.journal.omissions;
+        let snapshot = |encoding| self.whole.snapshot(CHUNK.get(), encoding, version, omissions);
         let last = self.journal.last_snapshot.clone();
         method(&mut self.journal, &|encoding| last.observe(snapshot(encoding)))
     }
@@ -230,7 +251,7 @@ impl<S: State> Application for Journaled<S> {
 
     fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<S::Output>, MachineError> {
         self.journal.push(invocation.envelope, invocation.stored);
-        self.whole.runtime.apply(&mut self.whole.state, invocation)
+        self.whole.apply(invocation)
     }
 
     fn flush(&mut self) -> Result<(), MachineError> {
@@ -259,12 +280,12 @@ impl<S: State> Application for Journaled<S> {
 
     fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
         let journal = &self.journal;
-        let snapshot = self.whole.snapshot(size, encoding, journal.upgrades.version(), journal.refuses_long_parts);
+        let snapshot = self.whole.snapshot(size, encoding, journal.upgrades.version(), journal.omissions);
         Ok(journal.last_snapshot.observe(snapshot)?)
     }
 
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {
-        self.whole = self.whole.restored(parts, &self.journal.upgrades)?;
+        self.whole.restore(self.numbering.index(index), parts, &self.journal.upgrades)?;
         self.journal.restart(index, self.journal.upgrades.version());
         Ok(())
     }

@@ -73,7 +73,17 @@ pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
     }
 
     /// Answers a query. A panic fails only that call.
+    ///
+    /// A machine that is only read with [closures](super::Replicated::read_with) uses `()` for both types.
     fn query(&self, query: Self::Query) -> Self::Answer;
+
+    /// Moves the fields that serde skips, such as a channel, from the `former` value to this one. A replica calls it
+    /// whenever it replaces the machine by a decoded snapshot: at a start, and when it catches up from a peer. The
+    /// first `former` is the value that `open` was given. By default such fields are reset, which suits a cache.
+    ///
+    /// To notify anyone of changes, [emit](Context::emit) events instead. A channel gets a command again when it is
+    /// replayed, and misses those that a snapshot covers.
+    fn keep_local_fields(&mut self, _former: &mut Self) {}
 
     /// Returns a checksum of the state, which replicas [compare](crate::runtime::replica::Options::compare_states) in
     /// addition to the serialized state. A replica whose checksum differs from the others' stops.
@@ -123,6 +133,10 @@ impl<M: MemoryStateMachine> State for Ordinary<M> {
             (Some(part), None) => encoding::decode(&part).map(Ordinary),
             _ => Err("the snapshot is not that of a MemoryStateMachine: it does not have exactly one part".into()),
         }
+    }
+
+    fn keep_local_fields(&mut self, former: &mut Self) {
+        self.0.keep_local_fields(&mut former.0);
     }
 
     fn digest(&self) -> Result<Digest, MachineError> {

@@ -7,12 +7,16 @@
 pub mod application;
 pub mod context;
 pub mod disk;
+pub mod elapsed;
+pub mod events;
 pub mod journaled;
 pub mod keys;
 pub mod locks;
 pub mod memory;
 pub mod output_codec;
 pub mod runtime_state;
+mod test_context;
+pub mod timers;
 
 // The links in the documentation of this group name public items through `super`.
 #[cfg(doc)]

@@ -1,25 +1,32 @@
 //! The replicated state that the runtime keeps beside a machine in memory.
 //!
-//! Its parts precede the machine's in each snapshot, and so reach the journal, transfers and backups. Until the first
-//! envelope there are none.
+//! Its parts precede the machine's in each snapshot, and so reach the journal, transfers and backups. Each part exists
+//! only once the machine has used its feature.
 
 use super::application::{Effect, Invocation};
-use super::context::Context;
+use super::context::{Context, Effects};
+use super::elapsed::Elapsed;
+use super::events::{Batch, Events};
 use super::journaled::State;
 use super::keys::{Keys, Name, Record};
-use super::locks::{standalone, table::Table};
+use super::locks::{context::Holders, standalone, table::Table};
+use super::timers::{Agenda, Timer, Timers};
 use crate::encoding::cause;
-use crate::runtime::codec::Digest;
+use crate::runtime::codec::{Digest, Encoding};
 use crate::runtime::env::Tunable;
 use crate::runtime::replica::error::MachineError;
-use crate::runtime::replica::values::encoding::{Blob, RUNTIME, is_of_runtime};
-use crate::runtime::replica::values::envelope::{Keyed, Request};
+use crate::runtime::replica::storage::journal::Omissions;
+use crate::runtime::replica::values::encoding::{Blob, RUNTIME, Undecodable, is_of_runtime};
+use crate::runtime::replica::values::envelope::{Envelope, Keyed, Request};
+use crate::runtime::replica::values::reading::Reading;
+use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use crate::service::idempotency::Clock;
 use serde::{Deserialize, Serialize};
-use std::iter::Peekable;
+use std::iter::{self, Peekable};
+use std::sync::Arc;
 
-/// The bytes of a part with keys.
+/// The bytes of a part with keys, timers or events.
 const KEYS_PART: Tunable<u64> = Tunable::new("keys part", 1 << 20, 50..=1 << 10);
 
 #[derive(Default)]
@@ -28,6 +35,11 @@ pub(crate) struct RuntimeState {
     pub time: u64,
     pub keys: Keys,
     pub locks: Table,
+    pub events: Events,
+    timers: Timers,
+    elapsed: Elapsed,
+    /// Whether the machine has ever needed that clock. Until then, commands carry no readings.
+    needs_clock: bool,
 }
 
 /// Its encoding is postcard, so variants may only be appended.
@@ -39,6 +51,12 @@ enum Part {
     Locks(Table),
     /// The clock on which the keys expire. Without this part, that is the time.
     KeyClock(Clock),
+    Elapsed(Elapsed),
+    /// Timers, and the version of the program that has encoded their commands.
+    Timers(u32, Vec<(Arc<str>, Timer)>),
+    /// The index after which the following parts have all events. Without this part, that is the snapshot's.
+    Horizon(u64),
+    Events(Vec<(u64, Batch)>),
 }
 
 impl RuntimeState {
@@ -50,7 +68,7 @@ impl RuntimeState {
     ) -> Result<Effect<S::Output>, MachineError> {
         let Some(envelope) = invocation.envelope else { return self.run(machine, invocation).map(Effect::Applied) };
         // The clock continues from the previous time, so earlier keys keep what they have left, whatever this date is.
-        if let Request::Keyed(keyed) = &envelope.request {
+        if let Request::Keyed(keyed) | Request::Measured(_, Some(keyed)) = &envelope.request {
             self.keys.start(self.time, keyed.retention_millis);
         }
         // A recovered machine may be ahead of its log, and so of the log's time.
@@ -59,8 +77,15 @@ impl RuntimeState {
             self.keys.remove_until(self.time);
         }
         match envelope.request {
-            Request::Plain => self.run(machine, invocation).map(Effect::Applied),
-            Request::Dated(ref keyed) | Request::Keyed(ref keyed) => self.run_once(machine, invocation, keyed),
+            Request::Plain | Request::Measured(_, None) => self.run(machine, invocation).map(Effect::Applied),
+            Request::Dated(ref keyed) | Request::Keyed(ref keyed) | Request::Measured(_, Some(ref keyed)) => {
+                self.run_once(machine, invocation, keyed)
+            }
+            Request::Elapse(reading) => {
+                self.elapsed.advance(Some(reading));
+                Ok(Effect::Tick)
+            }
+            Request::Fire(reading) => self.fire(machine, invocation, reading),
             Request::Tick(tick) => {
                 self.keys.tick(tick);
                 self.keys.remove_expired();
@@ -84,9 +109,45 @@ impl RuntimeState {
         self.keys.get(name).filter(|record| self.keys.clock().is_some() || self.time < record.expires)
     }
 
-    fn run<S: State>(&self, machine: &mut S, invocation: Invocation<'_>) -> Result<S::Output, MachineError> {
-        let context = Context::on_replica(invocation.index, invocation.version, self.time, Some(self));
-        machine.apply(&context, invocation.command)
+    /// Returns `None` while the machine needs no clock.
+    pub fn agenda(&self) -> Option<Agenda> {
+        let is_used = self.needs_clock || self.elapsed.last.is_some();
+        is_used.then(|| Agenda { elapsed: self.elapsed, next_due: self.timers.next_due() })
+    }
+
+    fn run<S: State>(&mut self, machine: &mut S, invocation: Invocation<'_>) -> Result<S::Output, MachineError> {
+        let Invocation { index, version, .. } = invocation;
+        self.elapsed.advance(invocation.envelope.and_then(Envelope::reading));
+        let context = Context::in_memory(index, version, self.time, self.elapsed.millis, Holders::Table(&self.locks));
+        let output = machine.apply(&context, invocation.command)?;
+        let Effects { needs_clock, events, lost_event, timers } = context.into_effects();
+        self.needs_clock |= needs_clock;
+        for (name, timer) in timers {
+            self.timers.set(name, timer);
+        }
+        if let Some(reason) = lost_event {
+            tracing::error!("cannot encode an event of command {index}, so its watchers must read again: {reason}");
+            self.events = Events::after(index);
+        } else if !events.is_empty() {
+            self.events.push(index, Batch { version, events: events[..].into() });
+        }
+        Ok(output)
+    }
+
+    /// Only the leader's own reading decides, because that of a follower may be ahead. Removing the timer in the same
+    /// step makes a repeated entry harmless.
+    fn fire<S: State>(
+        &mut self,
+        machine: &mut S,
+        invocation: Invocation<'_>,
+        reading: Reading,
+    ) -> Result<Effect<S::Output>, MachineError> {
+        self.elapsed.advance(Some(reading));
+        let Some(command) = self.elapsed.at(reading).and_then(|now| self.timers.take_due(now)) else {
+            return Ok(Effect::Tick);
+        };
+        self.run(machine, Invocation { command: command.bytes(), ..invocation })?;
+        Ok(Effect::Fired(command))
     }
 
     fn run_once<S: State>(
@@ -142,24 +203,38 @@ impl RuntimeState {
         if self.locks.is_used() {
             digest.insert(u64::from(RUNTIME) + 1, Digest::of(&self.locks).expect("it is plain data"));
         }
+        if self.elapsed.last.is_some() {
+            digest.insert(u64::from(RUNTIME) + 2, Digest::of(&self.elapsed).expect("it is plain data"));
+        }
+        if !self.timers.is_empty() {
+            digest.insert(u64::from(RUNTIME) + 3, self.timers.digest());
+        }
     }
 
     /// Returns the parts of a snapshot that a program of this version takes. They are encoded lazily, so that a
     /// snapshot needs no memory for a second copy of the keys.
-    pub fn parts(&self, version: u32) -> impl Iterator<Item = Vec<u8>> + Send + use<> {
+    pub fn parts(&self, version: u32, omissions: Omissions) -> impl Iterator<Item = Vec<u8>> + Send + use<> {
         let locks = self.locks.is_used().then(|| Part::Locks(self.locks.clone()));
         let head = [Some(Part::Time(self.time)), locks, self.keys.clock().map(Part::KeyClock)];
         let keys = self.keys.chunks(KEYS_PART.get()).map(move |records| Part::Keys(version, records));
-        let parts = head.into_iter().flatten().chain(keys).map(|part| part.encode());
-        (self.time > 0).then_some(parts).into_iter().flatten()
+        let enveloped = (self.time > 0).then(|| head.into_iter().flatten().chain(keys)).into_iter().flatten();
+        let elapsed = self.agenda().map(|agenda| Part::Elapsed(agenda.elapsed));
+        let timers = in_parts(self.timers.to_vec().into_iter(), |(_, timer)| timer.command.weight());
+        let timers = timers.map(move |timers| Part::Timers(version, timers));
+        let events = if omissions.events { Events::default() } else { self.events.clone() };
+        let horizon = (!events.is_empty()).then(|| Part::Horizon(events.horizon()));
+        let events = in_parts(events.into_batches(), |(_, batch)| batch.weight()).map(Part::Events);
+        enveloped.chain(elapsed).chain(timers).chain(horizon).chain(events).map(|part| part.encode())
     }
 
-    /// Reads the runtime's parts of a snapshot, and leaves the machine's.
+    /// Reads the runtime's parts of the snapshot with this index, and leaves the machine's.
     pub fn read(
+        index: u64,
         parts: &mut Peekable<impl Iterator<Item = Result<Vec<u8>, MachineError>>>,
         upgrades: &Upgrades,
     ) -> Result<Self, MachineError> {
-        let mut state = RuntimeState::default();
+        // The program that took the snapshot may not have emitted the events that this one does.
+        let mut state = RuntimeState { events: Events::after(index), ..RuntimeState::default() };
         while let Some(part) = parts.next_if(|part| part.as_ref().is_ok_and(|part| is_of_runtime(part))) {
             match Part::decode(&part?)? {
                 Part::Time(time) => state.time = time,
@@ -170,10 +245,54 @@ impl RuntimeState {
                         state.keys.insert(name, converted(record, version, upgrades));
                     }
                 }
+                Part::Elapsed(elapsed) => {
+                    state.elapsed = elapsed;
+                    state.needs_clock = true;
+                }
+                Part::Timers(version, timers) => {
+                    for (name, timer) in timers {
+                        let command = current_command(&name, &timer, version, upgrades)?;
+                        state.timers.set(name, Some(Timer { command, ..timer }));
+                    }
+                }
+                Part::Horizon(horizon) => state.events = Events::after(horizon),
+                Part::Events(batches) => batches.into_iter().for_each(|(index, batch)| state.events.push(index, batch)),
             }
         }
         Ok(state)
     }
+}
+
+/// Sets the time back, if this part of a snapshot has it. The next command then decides the time.
+pub(crate) fn without_time(part: Vec<u8>) -> Result<Vec<u8>, MachineError> {
+    let has_time = is_of_runtime(&part) && matches!(Part::decode(&part)?, Part::Time(_));
+    // The time 0 stands for a machine without keys and locks.
+    Ok(if has_time { Part::Time(1).encode() } else { part })
+}
+
+fn in_parts<T>(mut items: impl Iterator<Item = T>, weight: fn(&T) -> u64) -> impl Iterator<Item = Vec<T>> {
+    let limit = KEYS_PART.get();
+    iter::from_fn(move || {
+        let mut part = Vec::new();
+        let mut bytes = 0;
+        while bytes < limit
+            && let Some(item) = items.next()
+        {
+            bytes += weight(&item);
+            part.push(item);
+        }
+        (!part.is_empty()).then_some(part)
+    })
+}
+
+/// A command that this program cannot decode must fail the start, and not stop all replicas when it is due.
+fn current_command(name: &str, timer: &Timer, version: u32, upgrades: &Upgrades) -> Result<Blob, MachineError> {
+    let tag = Tag::new(version, Encoding::Cbor);
+    upgrades.check_command(tag, &timer.command).map_err(|error| match error.downcast::<Undecodable>() {
+        Ok(cause) => Undecodable(format!("{} in the timer {name:?}", cause.0)).into(),
+        Err(error) => error,
+    })?;
+    Ok(upgrades.command(tag, &timer.command)?.into_owned())
 }
 
 /// Converts the output to the program's version. If that fails, the key still keeps its command from being repeated.

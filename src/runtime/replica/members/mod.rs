@@ -3,6 +3,7 @@
 //! - **Thread:** the node's, which applies each change in the order of the log.
 //! - **Invariant:** a change that is refused has no effect, and every change leaves a voter.
 
+pub mod healing;
 pub mod reuse;
 pub mod roster;
 

@@ -3,6 +3,7 @@
 use super::locks::LockView;
 use super::settings::Settings;
 use super::status::{Reporter, Status};
+use super::stopwatch::Stopwatch;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::packs::intake::Intake;
 use crate::runtime::replica::versions::program::{Program, Restrictions};
@@ -21,6 +22,7 @@ pub(crate) struct DriverState {
     /// Whether a linearizable read has shown a machine without a state that the cluster has no commands.
     pub is_cluster_empty: AtomicBool,
     pub locks: LockView,
+    pub stopwatch: Stopwatch,
     /// The reason why the replica has stopped, once it has.
     pub end: watch::Receiver<Option<Error>>,
 }
@@ -47,6 +49,7 @@ impl DriverState {
             is_deployed: AtomicBool::new(false),
             is_cluster_empty: AtomicBool::new(false),
             locks: LockView::new(),
+            stopwatch: Stopwatch::new(),
             end: end.subscribe(),
         };
         let status = Reporter::new(status, &settings.cluster, id);

@@ -1,16 +1,18 @@
 //! What the machine's thread writes.
 
 use super::applied::Subscribers;
+use super::feed::Feed;
 use crate::runtime::env::Tunable;
 use crate::runtime::host::{Comparison, Members};
+use crate::runtime::replica::machine::timers::Agenda;
 use crate::runtime::replica::storage::last_snapshot::LastSnapshot;
 use crate::runtime::replica::values::numbering::{NUMBERING, Numbering};
 use crate::runtime::replica::versions::program::AWAITS_STATE;
 use crate::runtime::transport::tcp::Fingerprints;
 use crate::service::idempotency::Schedule;
 use std::ops::Deref;
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64};
+use std::sync::{Arc, Mutex};
 use tokio::sync::watch;
 
 /// The bytes of commands that may wait in a stream of applied commands.
@@ -24,6 +26,9 @@ pub(crate) struct MachineState {
     /// The numbering that the machine uses.
     pub numbering: Mutex<Numbering>,
     pub subscribers: Isolated<Subscribers>,
+    pub feed: Arc<Feed>,
+    /// `None` while the machine needs no clock. Its receivers are not woken for the mere passing of time.
+    pub agenda: watch::Sender<Option<Agenda>>,
 
     /// Whether the machine of a later member has no state of the cluster yet. It gets no calls until then.
     pub awaits_state: AtomicBool,
@@ -57,6 +62,8 @@ impl MachineState {
             stored: AtomicU64::new(stored),
             numbering: Mutex::new(members.get(NUMBERING).unwrap_or_default()),
             subscribers: Isolated(Subscribers::new(STREAM_BYTES.get())),
+            feed: Arc::default(),
+            agenda: watch::Sender::new(None),
             awaits_state: AtomicBool::new(members.get(AWAITS_STATE) == Some(true)),
             is_replacing: AtomicBool::new(false),
             has_been_current: AtomicBool::new(false),

@@ -6,10 +6,12 @@
 pub mod applied;
 pub mod call;
 mod driver;
+pub mod feed;
 pub mod locks;
 mod machine;
 mod settings;
 pub mod status;
+mod stopwatch;
 
 // The links in the documentation of this group name public items through `super`.
 #[cfg(doc)]
@@ -28,9 +30,10 @@ use crate::runtime::host::{Admission, Members, lock};
 use crate::runtime::node;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::engine::View;
-use crate::runtime::replica::log::figures::Figures;
+use crate::runtime::replica::log::figures::{Figures, Role};
 use crate::runtime::replica::packs::Packable;
 use crate::runtime::replica::packs::intake::Intake;
+use crate::runtime::replica::values::reading::{Reading, Tenure};
 use crate::runtime::replica::versions::program::Program;
 use crate::runtime::transport::Counters;
 use std::sync::atomic::Ordering::Relaxed;
@@ -119,6 +122,18 @@ impl Shared {
     /// Returns the leader, unless the replica has stopped.
     pub fn leader(&self) -> Option<usize> {
         self.driver.end.borrow().is_none().then(|| self.log.view.borrow().leader.map(usize::from))?
+    }
+
+    /// Returns whether commands must carry the leader's clock.
+    pub fn needs_readings(&self) -> bool {
+        self.machine.agenda.borrow().is_some() && self.members.has_timers()
+    }
+
+    /// Returns this replica's clock, if it leads.
+    pub fn reading_as_leader(&self) -> Option<Reading> {
+        let figures = lock(&self.log.figures);
+        let tenure = Tenure { restores: figures.restores() as u32, term: figures.term, leader: self.id as u8 };
+        (figures.role == Role::Leader).then(|| Reading { tenure, millis: self.driver.stopwatch.millis() })
     }
 
     /// Fails if the replica can no longer store anything.

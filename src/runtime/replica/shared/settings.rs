@@ -5,6 +5,7 @@ use crate::runtime::env::simulated::Process;
 use crate::runtime::replica::limits::Limits;
 use crate::runtime::replica::log::engine::Engine;
 use crate::runtime::replica::machine::application::Declared;
+use crate::runtime::replica::members::healing::Declaration;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use crate::runtime::replica::versions::activation::Participant;
 use crate::runtime::transport::tcp;
@@ -24,6 +25,7 @@ pub(crate) struct Settings {
     pub compares_states: bool,
     pub retention: Retention,
     pub declared: Declared,
+    pub healing: Option<Declaration>,
     pub formats: BTreeMap<u32, Format>,
     /// The replica's part in activations, as it was at the start.
     pub participant: Participant,

@@ -92,7 +92,7 @@ pub(crate) fn open<E: Consensus, A: Application>(
     let log = store.found().map(E::durable).filter(|durable| durable.log.last().index > 0);
     let mut start = Start::new(machine, options, site, &members)?;
     let first_log = match (options.seed.as_ref().filter(|_| members.is_new()), log) {
-        (Some(Seed::Backup(file)), _) => Some(start.restore(file)?),
+        (Some(Seed::Backup { file, resets_time }), _) => Some(start.restore(file, *resets_time)?),
         (Some(Seed::Survivor(directory)), _) => Some(start.recover::<E>(directory)?),
         (None, Some(log)) => start.restart(log).map(|()| None)?,
         (None, None) => start.first().map(|()| None)?,
@@ -192,10 +192,10 @@ impl<'s, A: Application> Start<'s, A> {
     }
 
     /// Begins with the state in a backup, and returns the log of the new cluster.
-    fn restore(&mut self, file: &Path) -> Result<DurableOf<StandIn>, Error> {
+    fn restore(&mut self, file: &Path, resets_time: bool) -> Result<DurableOf<StandIn>, Error> {
         self.discard_earlier_attempt()?;
         self.load(None, Vec::new)?;
-        let log = seed::restore(file, self.machine, &mut self.program, self.options)?;
+        let log = seed::restore(file, resets_time, self.machine, &mut self.program, self.options)?;
         self.members.set(NUMBERING, self.machine.numbering());
         Ok(log)
     }

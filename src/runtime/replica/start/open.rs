@@ -19,6 +19,7 @@ use crate::runtime::replica::error::{Error, catch_panic};
 use crate::runtime::replica::locks::monitor;
 use crate::runtime::replica::log::actor::{Indication, Readiness, Request, State, Wire, Wrapper};
 use crate::runtime::replica::log::engine::{Consensus, Engine, View};
+use crate::runtime::replica::log::figures::Role;
 use crate::runtime::replica::log::promises;
 use crate::runtime::replica::log::stand_in::StandIn;
 use crate::runtime::replica::machine::application::Application;
@@ -96,7 +97,7 @@ impl<M: MemoryStateMachine> Replicated<M> {
     ///
     /// See [`Replica::open`].
     pub async fn open(machine: M, options: Options) -> Result<Self, Error> {
-        start(Journaled::new(Ordinary(machine)), options).await.map(Replicated)
+        start(Journaled::new(Ordinary(machine)).with_event_bytes(options.event_bytes), options).await.map(Replicated)
     }
 }
 
@@ -226,6 +227,7 @@ fn builder<E: Consensus>(
 ) -> Builder<Wrapper<E>> {
     let founders = shared.members.founders();
     let figures = shared.log.figures.clone();
+    let feed = shared.machine.feed.clone();
     Node::builder(Wrapper::new(founders, is_on_disk, *limits, shared.members.generation(), initial))
         .config(config.clone())
         .reserve_ids(ProcessSet::LIMIT)
@@ -237,7 +239,12 @@ fn builder<E: Consensus>(
         .observe_state(move |state: &State<E::State, E::Wire>| {
             let (Some(engine), mut figures) = (&state.engine, lock(&figures)) else { return };
             figures.matched.clear();
+            let former_end = figures.last_log_index;
             E::measure(engine, &mut figures);
+            let has_new_entries = figures.last_log_index > former_end.max(figures.committed_log_index);
+            if has_new_entries && figures.role != Role::Leader && feed.has_watchers() {
+                feed.uncommitted.notify_one();
+            }
             drop(figures);
             let now = E::view(engine);
             views.send_if_modified(|view| std::mem::replace(view, now) != *view);

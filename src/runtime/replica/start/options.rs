@@ -15,13 +15,18 @@ use crate::runtime::replica::error::Error;
 use crate::runtime::replica::limits::Limits;
 use crate::runtime::replica::log::engine::Engine;
 use crate::runtime::replica::machine::application::{Application, Declared};
+use crate::runtime::replica::machine::events;
 use crate::runtime::replica::members::FIXED_MEMBERS;
+use crate::runtime::replica::members::healing::Declaration;
 use crate::runtime::replica::shared::Settings;
 use crate::runtime::replica::values::upgrade::{Upgrade, Upgrades};
 use crate::runtime::replica::versions::program::Program;
 use crate::service::idempotency::Retention;
 use std::path::PathBuf;
 use std::time::Duration;
+
+/// A voter that runs can be silent for a few seconds, as during a reconnection.
+const MIN_SILENCE: Duration = Duration::from_secs(10);
 
 /// The settings of a [`Replica`](super::Replica).
 #[derive(Clone, Debug)]
@@ -38,10 +43,12 @@ pub struct Options {
     pub(super) key_retention: Duration,
     /// The default depends on the machine, which is known only once the replica runs on it.
     pub(super) key_bytes: Option<u64>,
+    pub(super) event_bytes: u64,
     pub(crate) seed: Option<Seed>,
     /// The members through which the replica joins, if the cluster assigns its ID.
     pub(crate) contacts: Option<Vec<String>>,
     pub(crate) replaces_lost: bool,
+    pub(super) healing: Option<Declaration>,
     /// Whether the cluster has just assigned the ID.
     pub(crate) discards_unused: bool,
     /// Set if that is the ID of a removed replica.
@@ -61,6 +68,25 @@ impl Options {
         Self::from_config(directory, Config::new(id, addresses))
     }
 
+    /// Creates the settings of a process that an orchestrator runs at `address`. They suit its first start, a restart
+    /// and a start with an empty disk, so they never have to change. Raft only.
+    ///
+    /// A process whose address is among the `founders` is one of them, and any other [joins](Self::join_through)
+    /// through them. Each is [replaced](Self::replace_if_wiped) if it loses its directory. One founder is enough, and
+    /// the list may later name the current members instead.
+    pub fn deployed(
+        directory: impl Into<PathBuf>,
+        address: &str,
+        founders: impl IntoIterator<Item = impl Into<String>>,
+    ) -> Self {
+        let founders: Vec<String> = founders.into_iter().map(Into::into).collect();
+        let options = match founders.iter().position(|founder| founder == address) {
+            Some(id) => Self::new(directory, id, founders),
+            None => Self::new(directory, 0, [address]).join_through(founders),
+        };
+        options.replace_if_wiped()
+    }
+
     /// Creates the settings from a node configuration, which also provides the cluster name, the TLS certificates and
     /// the timer scale. Its `data` is ignored, and it must not enable recording.
     pub fn from_config(directory: impl Into<PathBuf>, config: Config) -> Self {
@@ -75,9 +101,11 @@ impl Options {
             compares_states: true,
             key_retention: Retention::DEFAULT_TIME,
             key_bytes: None,
+            event_bytes: events::DEFAULT_BYTES,
             seed: None,
             contacts: None,
             replaces_lost: false,
+            healing: None,
             discards_unused: false,
             succession: None,
             sandbox: None,
@@ -133,8 +161,8 @@ impl Options {
         Options { contacts: Some(members.into_iter().map(Into::into).collect()), ..self }
     }
 
-    /// Lets a replica with an empty directory replace the member that has its address, under a new ID. That needs a
-    /// live majority without it, as [`join_through`](Self::join_through) does. Raft only.
+    /// Lets a replica with an empty directory replace the member that has its address, under a new ID and in the same
+    /// role. That needs a live majority without it, as [`join_through`](Self::join_through) does. Raft only.
     ///
     /// A founder that finds no running cluster starts as a founder, and keeps its ID if the founding is not complete.
     /// If it learns later that the cluster was founded with its lost directory, it stops, and is replaced at its next
@@ -149,6 +177,19 @@ impl Options {
     /// longest ago.
     pub fn replace_if_wiped(self) -> Self {
         Options { replaces_lost: true, ..self }
+    }
+
+    /// Declares the number of voters, for machines that are replaced at new addresses. A replica that joins then takes
+    /// the place of a voter that has been unreachable for `time`, which must be at least 10 s. Raft only.
+    ///
+    /// The rule is that the leader removes a voter from which it has not heard for that time, if at least `voters`
+    /// others have a vote. So a voter that is merely down keeps its place until a replacement has caught up. A removed
+    /// replica that returns stops with [`Error::Removed`].
+    ///
+    /// Give it to all replicas, because the options of the leader count. A new leader starts the time again.
+    #[doc(alias("autopilot", "dead server cleanup"))]
+    pub fn replace_unreachable(self, voters: usize, time: Duration) -> Self {
+        Options { healing: Some(Declaration { voters, silence: time }), ..self }
     }
 
     /// Sets how long a call waits while the replica makes no progress. The default is 10 s.
@@ -237,6 +278,15 @@ impl Options {
         Options { key_bytes: Some(bytes), ..self }
     }
 
+    /// Sets the bytes of recent events that this replica keeps for [watches](super::Replicated::watch). The default is
+    /// 16 MiB. They are in memory, and in each snapshot and backup.
+    ///
+    /// An event counts with its length in CBOR and 4 bytes, and each command that has events with 64 more. The events
+    /// of the last such command are always kept.
+    pub fn event_bytes(self, bytes: u64) -> Self {
+        Options { event_bytes: bytes, ..self }
+    }
+
     /// Founds a new cluster with the state in a [backup](super::Replica::backup). Every founder must restore the same
     /// file into a new directory; a machine on disk must be empty. The replicas of the old cluster must be stopped.
     /// Like any founding, it needs [`init`](crate::runtime::init) on one directory, unless all addresses are loopback.
@@ -245,7 +295,15 @@ impl Options {
     /// date. Later starts ignore this setting, even if the file has changed, but fail if the directory was never
     /// restored.
     pub fn restore(self, backup: impl Into<PathBuf>) -> Self {
-        Options { seed: Some(Seed::Backup(backup.into())), ..self }
+        Options { seed: Some(Seed::Backup { file: backup.into(), resets_time: false }), ..self }
+    }
+
+    /// Like [`restore`](Self::restore), and sets the [replicated time](super::Context::time) back to the present. Use
+    /// it on every founder, after a wrong date has carried that time into the future.
+    ///
+    /// Dates that the machine has stored stay as they are. Timers, keys and locks do not depend on the date.
+    pub fn restore_resetting_time(self, backup: impl Into<PathBuf>) -> Self {
+        Options { seed: Some(Seed::Backup { file: backup.into(), resets_time: true }), ..self }
     }
 
     /// Founds a new cluster of one replica from the directory of a stopped `survivor`, after the majority of a cluster
@@ -271,6 +329,7 @@ impl Options {
             compares_states: self.compares_states,
             retention: Retention::new(self.key_retention, key_bytes),
             declared,
+            healing: self.healing,
             directory: members.directory().into(),
             formats: program.formats.clone(),
             participant: program.participant(members),
@@ -317,12 +376,20 @@ impl Options {
             format!("the number of addresses ({count}) must be at most {}", ProcessSet::LIMIT)
         } else if !(1..=count).contains(&founders) {
             format!("the number of founders ({founders}) must be between 1 and the number of addresses ({count})")
-        } else if (founders < count || self.may_be_assigned()) && self.engine == Engine::MultiPaxos {
+        } else if (founders < count || self.may_be_assigned() || self.healing.is_some())
+            && self.engine == Engine::MultiPaxos
+        {
             FIXED_MEMBERS.to_string()
         } else if let Some(reason) = self.contacts().find_map(|it| no_address(it)) {
             reason
-        } else if self.may_be_assigned() && self.contacts().next().is_none() {
-            "a replica that joins or is replaced needs the address of another member".to_string()
+        } else if self.contacts.is_some() && self.contacts().next().is_none() {
+            "a replica that joins needs the address of another member".to_string()
+        } else if let Some(Declaration { voters, .. }) =
+            self.healing.filter(|it| !(1..ProcessSet::LIMIT).contains(&it.voters))
+        {
+            format!("the declared number of voters ({voters}) must be between 1 and {}", ProcessSet::LIMIT - 1)
+        } else if let Some(Declaration { silence, .. }) = self.healing.filter(|it| it.silence < MIN_SILENCE) {
+            format!("the time after which a voter is replaced ({silence:?}) must be at least {MIN_SILENCE:?}")
         } else if self.seed.is_some() && (founders < count || self.contacts.is_some()) {
             "a replica that joins gets its state from the cluster; do not restore or recover it".to_string()
         } else if matches!(self.seed, Some(Seed::Survivor(_))) && count > 1 {

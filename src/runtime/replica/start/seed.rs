@@ -14,9 +14,12 @@ use crate::runtime::replica::log::engine::{Consensus, founding};
 use crate::runtime::replica::log::figures::SKIPPED;
 use crate::runtime::replica::log::stand_in::StandIn;
 use crate::runtime::replica::machine::application::{self, Application};
+use crate::runtime::replica::machine::runtime_state::without_time;
 use crate::runtime::replica::members::roster::Roster;
+use crate::runtime::replica::storage::journal::CHUNK;
 use crate::runtime::replica::storage::state_file::{Header, Medium, open_backup};
 use crate::runtime::replica::storage::{DIGEST, INITIAL, RECORD, STATE};
+use crate::runtime::replica::values::encoding;
 use crate::runtime::replica::values::numbering::{NUMBERING, Numbering};
 use crate::runtime::replica::versions::program::{PROGRAM, Program};
 use crate::runtime::store::disk::{Changes, owner_of};
@@ -32,7 +35,7 @@ const RECOVERY: &str = "recovery";
 /// The state with which a new cluster begins.
 #[derive(Clone, Debug)]
 pub(crate) enum Seed {
-    Backup(PathBuf),
+    Backup { file: PathBuf, resets_time: bool },
     Survivor(PathBuf),
 }
 
@@ -71,15 +74,23 @@ impl Seed {
     /// Returns whether a cluster with this recorded seed was founded from this one. A backup may be deleted since.
     pub fn matches(&self, recorded: Option<u64>) -> bool {
         match (self, recorded) {
-            (Seed::Backup(file), Some(id)) => open_backup(file).ok().is_none_or(|(_, backup, _)| backup.id == id),
+            (Seed::Backup { file, resets_time }, Some(recorded)) => {
+                open_backup(file).ok().is_none_or(|(_, backup, _)| seed_of(backup.id, *resets_time) == recorded)
+            }
             (_, recorded) => recorded.is_some(),
         }
     }
 }
 
+/// Founders compare this number. One that has not reset the time begins with another state.
+fn seed_of(backup: u64, resets_time: bool) -> u64 {
+    if resets_time { !backup } else { backup }
+}
+
 /// Restores the machine from a backup, and returns the log of the new cluster.
 pub(crate) fn restore<A: Application>(
     file: &Path,
+    resets_time: bool,
     machine: &mut A,
     program: &mut Program,
     options: &Options,
@@ -93,15 +104,20 @@ pub(crate) fn restore<A: Application>(
         if ![0, index].contains(&machine.applied()?) {
             return Err("the state machine is not empty; if an earlier attempt has filled it, delete its files".into());
         }
-        application::restore(machine, (index, tag), &upgrades, &mut reader.chunks())?;
-        program.seed = Some(backup.id);
+        if resets_time && backup.time.is_some() && !A::IS_ON_DISK {
+            let parts = encoding::parts(reader.chunks()).map(|part| without_time(part?));
+            application::restore(machine, (index, tag), &upgrades, &mut encoding::rechunk(parts, CHUNK.get()))?;
+        } else {
+            application::restore(machine, (index, tag), &upgrades, &mut reader.chunks())?;
+        }
+        program.seed = Some(seed_of(backup.id, resets_time));
         program.common_version = tag.version;
         program.format_in_effect = (tag.version < program.version()).then_some(backup.types);
         let mut stand_in = StandIn::new(A::IS_ON_DISK, options.founders);
         stand_in.index = index;
         stand_in.numbering = backup.numbering;
         stand_in.must_jump = true;
-        stand_in.time = backup.time.unwrap_or(0);
+        stand_in.time = backup.time.filter(|_| !resets_time).unwrap_or(0);
         Ok(first_log(&stand_in, options.founders, backup.log_index))
     };
     restore().map_err(|error| Error::Invalid(format!("cannot restore {}: {error}", file.display())))

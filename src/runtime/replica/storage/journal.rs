@@ -49,6 +49,15 @@ const STEPS: Tunable<u64> = Tunable::new("journal rewrite steps", 16, 4..=256);
 /// Takes a snapshot of the machine.
 pub(crate) type Snapshot<'s> = &'s dyn Fn(Encoding) -> Result<OwnedChunks, MachineError>;
 
+/// What a snapshot must not have while a member may run Synod 0.1.1, which cannot read it.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Omissions {
+    /// A state of 4 GiB or more is refused.
+    pub long_parts: bool,
+    /// Events are left out, so a watch that needs them is told that they are gone.
+    pub events: bool,
+}
+
 pub(crate) struct Journal {
     pub file: Medium,
     pub upgrades: Upgrades,
@@ -65,8 +74,7 @@ pub(crate) struct Journal {
     pub expected: Option<RecordedDigest>,
     /// The encoding of the next snapshot.
     pub encoding: Encoding,
-    /// Whether a member may run Synod 0.1.1, which cannot read a state of 4 GiB.
-    pub refuses_long_parts: bool,
+    pub omissions: Omissions,
     pub last_snapshot: LastSnapshot,
     /// Pins a journal that has the program's version.
     pub is_held: bool,
@@ -93,7 +101,7 @@ impl Journal {
             lineage: env::random(),
             expected: None,
             encoding: Encoding::Cbor,
-            refuses_long_parts: false,
+            omissions: Omissions::default(),
             last_snapshot: LastSnapshot::default(),
             is_held: false,
             lengths: None,

@@ -229,7 +229,8 @@ impl<A: Application> Observed<A> {
             Effect::Repeated(name) => return Ok(Effect::Repeated(name)),
             Effect::KeysFull => return Ok(Effect::KeysFull),
             Effect::Lock => return Ok(Effect::Lock),
-            Effect::Tick => return Ok(Effect::Tick),
+            // No client has proposed the command of a timer. The states are compared at the next one that it has.
+            Effect::Tick | Effect::Fired(_) => return Ok(Effect::Tick),
         };
         let stamp = invocation.envelope.map_or(0, |envelope| envelope.time);
         let time = self.machine.runtime().map_or(stamp, |runtime| runtime.time);
@@ -407,7 +408,13 @@ impl<S: State> State for Numbered<S> {
     }
 
     fn apply(&mut self, context: &Context<'_>, command: &[u8]) -> Result<S::Output, MachineError> {
-        self.0.apply(context, &encoding::decode::<Command>(command)?.1)
+        let output = self.0.apply(context, &encoding::decode::<Command>(command)?.1)?;
+        // The runtime decodes and converts the command of a timer as it does those in the log.
+        for timer in context.effects().timers.values_mut().flatten() {
+            let numbered: Command = (0, timer.command.bytes().to_vec().into());
+            timer.command = encoding::encode(&numbered, Encoding::Cbor)?[..].into();
+        }
+        Ok(output)
     }
 
     fn read(&self, query: &[u8]) -> Result<Option<S::Output>, MachineError> {
@@ -424,6 +431,10 @@ impl<S: State> State for Numbered<S> {
 
     fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError> {
         self.0.restored(parts).map(Numbered)
+    }
+
+    fn keep_local_fields(&mut self, former: &mut Self) {
+        self.0.keep_local_fields(&mut former.0);
     }
 
     fn digest(&self) -> Result<Digest, MachineError> {

@@ -1,9 +1,10 @@
-//! What the runtime adds to a command: the time, and the key under which its output is kept.
+//! What the runtime adds to a command: the time, the leader's clock, and the key under which its output is kept.
 //!
 //! A command has none if its machine cannot read the time, and it has no key.
 
 use super::encoding::{Blob, RUNTIME};
 use super::lock::Operation;
+use super::reading::Reading;
 use super::tag::Tag;
 use crate::encoding::cause;
 use crate::runtime::codec::Encoding;
@@ -38,6 +39,12 @@ pub(crate) enum Request {
     Keyed(Keyed),
     /// Advances the clock of the keys. It has no command.
     Tick(Tick),
+    /// Like [`Plain`](Self::Plain) or [`Keyed`](Self::Keyed), and advances the elapsed time first.
+    Measured(Reading, Option<Keyed>),
+    /// Advances the elapsed time. It has no command.
+    Elapse(Reading),
+    /// Advances the elapsed time, and applies the command of the first timer if that is due. It has no command itself.
+    Fire(Reading),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -55,24 +62,48 @@ impl Envelope {
 
     /// Returns whether a command of the application goes with the envelope. Otherwise its bytes are empty.
     pub fn has_command(&self) -> bool {
-        matches!(self.request, Request::Plain | Request::Dated(_) | Request::Keyed(_) | Request::Session { .. })
+        !matches!(self.request, Request::Lock(_) | Request::Tick(_) | Request::Elapse(_) | Request::Fire(_))
     }
 
     pub fn is_lock(&self) -> bool {
         matches!(self.request, Request::Lock(_))
     }
 
+    pub fn keyed(&self) -> Option<&Keyed> {
+        match &self.request {
+            Request::Dated(keyed) | Request::Keyed(keyed) | Request::Measured(_, Some(keyed)) => Some(keyed),
+            _ => None,
+        }
+    }
+
+    pub fn reading(&self) -> Option<Reading> {
+        match self.request {
+            Request::Measured(reading, _) | Request::Elapse(reading) | Request::Fire(reading) => Some(reading),
+            _ => None,
+        }
+    }
+
+    /// Sets or removes the reading that goes with a command of the application.
+    pub fn set_reading(&mut self, reading: Option<Reading>) {
+        self.request = match (std::mem::replace(&mut self.request, Request::Plain), reading) {
+            (Request::Plain, Some(reading)) => Request::Measured(reading, None),
+            (Request::Keyed(keyed), Some(reading)) => Request::Measured(reading, Some(keyed)),
+            (Request::Measured(_, keyed), Some(reading)) => Request::Measured(reading, keyed),
+            (Request::Measured(_, keyed), None) => keyed.map_or(Request::Plain, Request::Keyed),
+            (other, _) => other,
+        };
+    }
+
     /// Returns whether proposing the request again only repeats its answer.
     pub fn is_repeatable(&self) -> bool {
-        matches!(self.request, Request::Dated(_) | Request::Keyed(_))
+        self.keyed().is_some()
     }
 
     /// Returns the bytes that the envelope adds to the [weight](Blob::weight) of its command.
     pub fn weight(&self) -> u64 {
         match &self.request {
-            Request::Dated(keyed) | Request::Keyed(keyed) => keyed.key.bytes().len() as u64,
             Request::Lock(operation) => operation.weight(),
-            Request::Plain | Request::Session { .. } | Request::Tick(_) => 0,
+            _ => self.keyed().map_or(0, |keyed| keyed.key.bytes().len() as u64),
         }
     }
 
@@ -101,6 +132,7 @@ impl Envelope {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::runtime::replica::values::reading::Tenure;
 
     #[test]
     fn the_stored_form_is_stable() {
@@ -114,5 +146,10 @@ mod tests {
         let keyed = Request::Keyed(Keyed { key: b"k"[..].into(), retention_millis: 9, has_room: true });
         assert_eq!(Envelope::new(keyed).wrap(&[7]), [0xfe, 0, 4, 1, b'k', 9, 1, 7]);
         assert_eq!(Envelope::new(Request::Tick(Tick { from: 2, millis: 3 })).wrap(&[]), [0xfe, 0, 5, 2, 3]);
+
+        let reading = Reading { tenure: Tenure { restores: 1, term: 2, leader: 3 }, millis: 4 };
+        assert_eq!(Envelope::new(Request::Measured(reading, None)).wrap(&[7]), [0xfe, 0, 6, 1, 2, 3, 4, 0, 7]);
+        assert_eq!(Envelope::new(Request::Elapse(reading)).wrap(&[]), [0xfe, 0, 7, 1, 2, 3, 4]);
+        assert_eq!(Envelope::new(Request::Fire(reading)).wrap(&[]), [0xfe, 0, 8, 1, 2, 3, 4]);
     }
 }

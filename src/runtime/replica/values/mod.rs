@@ -9,6 +9,7 @@ pub mod encoding;
 pub mod envelope;
 pub mod lock;
 pub mod numbering;
+pub mod reading;
 pub mod tag;
 pub mod tagged;
 pub mod upgrade;

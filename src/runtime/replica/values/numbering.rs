@@ -59,6 +59,11 @@ impl Numbering {
         position + self.0.iter().rfind(|jump| jump.after < position).map_or(0, |jump| jump.offset)
     }
 
+    /// Returns whether the cluster has had the state at this index since its last jump. It began with the state before.
+    pub fn is_since_last_jump(&self, index: u64) -> bool {
+        self.0.last().is_none_or(|jump| index == self.index(jump.after) || index > jump.after + jump.offset)
+    }
+
     /// Returns the position of the command with this index. One that a jump has skipped counts as if there had been no
     /// jump, because a machine on disk may count its commands instead of storing their index.
     pub fn position(&self, index: u64) -> u64 {

@@ -150,7 +150,7 @@ impl<S: OnReplicas> Cluster<S> {
             // A file was deleted.
             Error::LostState(_) => self.run.world.faults(self.machine(id), |faults| faults.has_damaged_file),
             Error::Node(_) => call == Call::Snapshot && full_at >= Some(began),
-            Error::Machine(_) | Error::Removed | Error::Diverged(_) => false,
+            Error::Machine(_) | Error::Removed | Error::Diverged(_) | Error::EventsGone => false,
         }
     }
 }

@@ -46,12 +46,14 @@ impl<A: Application> Thread<A> {
             self.time = self.time.max(envelope.time);
             match envelope.request {
                 // Commands without keys leave the schedule as it is, and must not pay for its lock.
-                Request::Plain => self.follow_time_and_size(),
-                _ => self.follow_runtime(),
+                Request::Plain | Request::Measured(_, None) | Request::Fire(_) => self.follow_time_and_size(),
+                _ => self.follow_keys(),
             }
         }
-        match effect {
+        self.follow_events_and_timers();
+        match &effect {
             Effect::Applied(_) => self.shared.machine.subscribers.publish(position, index, &current),
+            Effect::Fired(command) => self.shared.machine.subscribers.publish(position, index, command),
             _ => self.shared.machine.subscribers.pass(position),
         }
         if !self.senders.is_empty() {
@@ -63,6 +65,26 @@ impl<A: Application> Thread<A> {
 
     /// Must be called whenever the runtime's state may have changed, and before a call is answered from it.
     pub(super) fn follow_runtime(&mut self) {
+        self.follow_keys();
+        self.follow_events_and_timers();
+    }
+
+    fn follow_events_and_timers(&mut self) {
+        let Some(runtime) = self.machine.runtime() else { return };
+        let span = (runtime.events.horizon(), runtime.events.end());
+        if std::mem::replace(&mut self.published_events, span) != span {
+            self.shared.machine.feed.publish(runtime.events.clone());
+        }
+        if let Some(agenda) = runtime.agenda() {
+            self.shared.machine.agenda.send_if_modified(|known| {
+                known.replace(agenda).is_none_or(|former| {
+                    former.next_due != agenda.next_due || former.elapsed.anchor() != agenda.elapsed.anchor()
+                })
+            });
+        }
+    }
+
+    fn follow_keys(&mut self) {
         self.follow_time_and_size();
         let schedule = self.machine.runtime().and_then(|runtime| runtime.keys.schedule());
         self.shared.machine.key_schedule.send_if_modified(|known| std::mem::replace(known, schedule) != schedule);
@@ -107,7 +129,7 @@ impl<A: Application> Thread<A> {
                 Ok((index, Some(output)))
             }
             Effect::KeysFull => Err(Error::TooManyKeys),
-            Effect::Lock | Effect::Tick => Ok((self.applied_index(), None)),
+            Effect::Lock | Effect::Tick | Effect::Fired(_) => Ok((self.applied_index(), None)),
         }
     }
 

@@ -5,7 +5,7 @@
 //! - **Invariant:** a token is used once, and a lease that has ended or was revoked never becomes live again. So an
 //!   operation needs no output: any later copy of the table shows whether a lease was granted or renewed.
 
-mod context;
+pub mod context;
 pub mod queues;
 pub mod standalone;
 pub mod table;

@@ -164,6 +164,9 @@ fn assigned(options: &Options, id: usize, founders: usize, addresses: Vec<String
 
 /// Sends the request to all contacts, and returns the first success, or all reasons.
 async fn request(options: &Options, request: Request) -> Result<Membership, String> {
+    if options.contacts().next().is_none() {
+        return Err("the options name no other member; list the current members as the founders".into());
+    }
     let (sender, mut responses) = mpsc::unbounded_channel();
     for contact in options.contacts() {
         let config = options.config.clone();

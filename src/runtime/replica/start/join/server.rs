@@ -7,6 +7,7 @@ use crate::runtime::node::hosting::blocking;
 use crate::runtime::replica::calls::handle::{Inputs, Replica};
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::command::Command;
+use crate::runtime::replica::members::healing::Healing;
 use crate::runtime::replica::members::reuse::Reuse;
 use crate::runtime::replica::members::roster::{Join, Role};
 use crate::runtime::replica::shared::Shared;
@@ -88,13 +89,27 @@ fn command_for(shared: &Shared, join: Join) -> Result<Command, Error> {
     let next = view.roster.next_id();
     let free = view.roster.free_ids(view.configuration).first().copied();
     let limit = ProcessSet::LIMIT;
-    match free.filter(|_| next >= UNUSED_FIRST.get() && !view.is_changing) {
-        Some(id) => Ok(Command::Reuse(Box::new(Reuse::Join { id, join }))),
-        None if next < limit => Ok(Command::Join(Box::new(join))),
-        None if view.roster.members().len() == limit => Err(Error::Invalid(format!(
-            "it has {limit} members, which is the limit, and even a replacement needs a free ID; remove a member first"
+    let reused = free.filter(|_| next >= UNUSED_FIRST.get() && !view.is_changing);
+    if reused.is_none() && next >= limit {
+        return Err(match view.roster.members().len() == limit {
+            true => Error::Invalid(format!(
+                "it has {limit} members, which is the limit, and even a replacement needs a free ID; remove a member \
+                 first"
+            )),
+            false => Error::Unavailable("no ID is free until a change of the members is complete".into()),
+        });
+    }
+    let learner = join.replaces.filter(|id| !view.roster.voters().contains((*id).into()));
+    match (learner, reused) {
+        (Some(_), _) if shared.members.has_healing() => {
+            Ok(Command::Healing(Box::new(Healing::JoinAsLearner { reused, join })))
+        }
+        (Some(id), _) => Err(Error::Invalid(format!(
+            "replica {id} is a learner, which a member with an earlier release of Synod would replace by a voter; \
+             upgrade all members, or remove replica {id} first"
         ))),
-        None => Err(Error::Unavailable("no ID is free until a change of the members is complete".into())),
+        (None, Some(id)) => Ok(Command::Reuse(Box::new(Reuse::Join { id, join }))),
+        (None, None) => Ok(Command::Join(Box::new(join))),
     }
 }
 
