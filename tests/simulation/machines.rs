@@ -1,11 +1,12 @@
 //! `check_machine` accepts a correct state machine, and names each usual mistake.
 
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::hash::{Hash, Hasher};
 use std::panic::{UnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
+use std::time::{Duration, UNIX_EPOCH};
 use synod::consensus::replicated_log::StateMachine;
 use synod::replication::primary_backup::arbitration::{self, Arbitration};
 use synod::replication::view::View;
@@ -339,4 +340,78 @@ fn an_ordinary_machine_gets_its_commands_through_apply_with() {
 fn a_stored_output_must_equal_the_original() {
     let text = failure(|| replica::check_machine(Versioned(0), [Storing::Faithfully, Storing::Wrongly], |_| true));
     assert!(text.contains("panicked") && text.ends_with("log: [Wrongly]"), "{text}");
+}
+
+/// A door that only the holder of a lock opens, and that a timer closes.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct Door {
+    is_open: bool,
+    /// The tokens that have opened it.
+    tokens: Vec<u64>,
+    closings: u64,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+enum DoorCommand {
+    Open(u64),
+    Close,
+    Announce,
+}
+
+impl MemoryStateMachine for Door {
+    type Command = DoorCommand;
+    type Output = ();
+    type Query = ();
+    type Answer = ();
+
+    fn apply_with(&mut self, context: &Context, command: DoorCommand) {
+        match command {
+            DoorCommand::Open(token) if context.holds_lock("door", token) => {
+                self.is_open = true;
+                self.tokens.push(token);
+                context.schedule::<Self>("close", Duration::from_secs(60), DoorCommand::Close).unwrap();
+            }
+            DoorCommand::Open(_) => {}
+            DoorCommand::Close => {
+                self.is_open = false;
+                self.closings += 1;
+            }
+            DoorCommand::Announce => HashSet::<u8>::from_iter(0..8).into_iter().for_each(|event| context.emit(event)),
+        }
+    }
+
+    fn query(&self, (): ()) {}
+}
+
+#[test]
+fn locks_are_granted_in_the_order_of_their_tokens_and_timers_fire() {
+    let check = |invariant: fn(&Door) -> bool| {
+        replica::check_machine(Door::default(), [DoorCommand::Open(1), DoorCommand::Open(2)], invariant)
+    };
+    check(|door| door.tokens.is_sorted() && door.closings <= door.tokens.len() as u64);
+    let text = failure(|| check(|door| door.tokens != [1, 2]));
+    assert!(text.ends_with("log: [Open(1) with its lock, Open(2) with its lock]"), "{text}");
+    let text = failure(|| check(|door| door.closings == 0));
+    assert!(text.ends_with("log: [Open(1) with its lock, the next timer fires]"), "{text}");
+}
+
+#[test]
+fn the_order_of_events_must_be_deterministic() {
+    let text =
+        failure(|| replica::check_machine(Door::default(), [DoorCommand::Close, DoorCommand::Announce], |_| true));
+    assert!(text.starts_with("`apply` is not deterministic"), "{text}");
+}
+
+#[test]
+fn a_context_of_a_test_holds_locks_and_fires_timers() {
+    let mut door = Door::default();
+    let mut context = Context::new(1, 0, UNIX_EPOCH).with_lock("door", 7);
+    door.apply_with(&context, DoorCommand::Open(6));
+    door.apply_with(&context, DoorCommand::Open(7));
+    assert_eq!((&door.tokens[..], context.lock_held_by(7)), (&[7][..], Some("door")));
+    assert_eq!(context.advance(&mut door, Duration::from_secs(59)).len(), 0);
+    assert_eq!(context.advance(&mut door, Duration::from_secs(600)).len(), 1);
+    assert!(!door.is_open);
+    assert_eq!((context.index(), context.elapsed()), (2, Duration::from_secs(659)));
+    assert_eq!(context.time(), UNIX_EPOCH + context.elapsed());
 }

@@ -1,22 +1,13 @@
 //! Presents a [`MemoryStateMachine`] to the checks of [`crate::testing`].
 
+use super::steps::{Applied, Encoded, Runtime, Step, decode, encode};
 use crate::consensus::replicated_log::StateMachine;
-use crate::runtime::replica::machine::context::Context;
 use crate::runtime::replica::machine::memory::MemoryStateMachine;
-use crate::runtime::replica::values::encoding;
 use crate::testing::{self, Coverage, Engines};
-use serde::Serialize;
-use serde::de::DeserializeOwned;
 use std::cmp::Ordering;
 use std::fmt::{self, Debug};
 use std::hash::{DefaultHasher, Hash, Hasher};
-use std::time::{Duration, UNIX_EPOCH};
-
-/// The version that is in effect on a replica without upgrades.
-const VERSION: u32 = 0;
-
-/// The time of the first command, since the Unix epoch.
-const START: Duration = Duration::from_secs(1_800_000_000);
+use std::sync::Arc;
 
 /// Runs [`testing::check_machine`] on a [`MemoryStateMachine`]. Commands and snapshots pass through the encoding of a
 /// replica. The derives that it needs can be under `#[cfg_attr(test, …)]`.
@@ -27,6 +18,13 @@ const START: Duration = Duration::from_secs(1_800_000_000);
 /// | `apply` | only through `apply_with`, as on a replica |
 /// | [`OUTPUTS`](MemoryStateMachine::OUTPUTS) | on each output, which must be decoded as an equal one |
 /// | [`query`](MemoryStateMachine::query) | never, because no query is given; call it in `invariant` |
+///
+/// The logs also have what the machine turns out to use. The order of its events must be deterministic too.
+///
+/// - If it calls [`holds_lock`](super::Context::holds_lock), a command is also applied after the lock that it asks
+///   about was granted to its token, and the locks are released at any point. The tokens of a lock grow, as on a
+///   replica. `lock_held_by` finds only locks that were granted in this way.
+/// - If it [schedules](super::Context::schedule) a command, the next timer fires at any point.
 ///
 /// Later versions are not checked, because the [options](super::Options::upgrade) declare them, and not the machine.
 /// [`Scenario::upgrade`](crate::runtime::scenario::Scenario::upgrade) runs them.
@@ -67,20 +65,31 @@ where
 {
     let commands =
         commands.into_iter().map(|command| Encoded { text: format!("{command:?}"), bytes: encode(&command) });
-    let initial = Compared { hash: 0, value: Replica { index: 0, machine } };
     let commands = Vec::from_iter(commands);
+    let initial = Replica { machine, runtime: Runtime::default() };
     let changes_machine = |command: &Encoded| {
-        let mut next = initial.value.machine.clone();
-        apply(&mut next, 1, command);
-        next != initial.value.machine
+        [Step::Command(command.clone()), Step::CommandOfHolder(command.clone())].iter().any(|step| {
+            let Replica { mut machine, mut runtime } = initial.clone();
+            [step, &Step::FireTimer].into_iter().any(|step| {
+                runtime.take(&mut machine, step);
+                machine != initial.machine
+            })
+        })
     };
     assert!(commands.iter().any(changes_machine), "{}", testing::VACUOUS);
-    testing::check_for(Engines::MemoryReplica, initial, commands, move |replica| invariant(&replica.value.machine))
-}
-
-fn apply<M: MemoryStateMachine>(machine: &mut M, index: u64, command: &Encoded) -> M::Output {
-    let context = Context::new(index, VERSION, UNIX_EPOCH + START + Duration::from_secs(index - 1));
-    machine.apply_with(&context, decode(&command.bytes))
+    let usage = initial.runtime.usage.0.clone();
+    let invariant = Arc::new(invariant);
+    let mut steps = Vec::from_iter(commands.iter().cloned().map(Step::Command));
+    // The commands alone come first, because fewer steps allow longer logs.
+    loop {
+        let invariant = invariant.clone();
+        let holds = move |replica: &Compared<Replica<M>>| invariant(&replica.value.machine);
+        let start = Compared { hash: 0, value: initial.clone() };
+        let coverage = testing::check_for(Engines::MemoryReplica, start, steps.clone(), holds);
+        if std::mem::replace(&mut steps, usage.steps(&commands)) == steps {
+            return coverage;
+        }
+    }
 }
 
 /// A replica answers a retry with the output that it has stored.
@@ -89,26 +98,6 @@ fn check_stored<M: MemoryStateMachine<Output: Debug + PartialEq>>(output: &M::Ou
         let stored = stored.unwrap_or_else(|error| panic!("cannot store the output {output:?}: {error}"));
         let copy = M::OUTPUTS.decode(&stored).and_then(Result::ok);
         assert!(copy.as_ref() == Some(output), "a stored output differs\n  output: {output:?}\n  copy: {copy:?}");
-    }
-}
-
-fn encode<T: Serialize + DeserializeOwned>(value: &T) -> Vec<u8> {
-    encoding::encode(value, crate::runtime::codec::Encoding::Cbor).unwrap_or_else(|error| panic!("{error}"))
-}
-
-fn decode<T: Serialize + DeserializeOwned>(bytes: &[u8]) -> T {
-    encoding::decode(bytes).unwrap_or_else(|error| panic!("{error}"))
-}
-
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct Encoded {
-    text: String,
-    bytes: Vec<u8>,
-}
-
-impl Debug for Encoded {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.text)
     }
 }
 
@@ -151,8 +140,8 @@ impl<T: Debug> Debug for Compared<T> {
 
 #[derive(Clone, Debug, PartialEq)]
 struct Replica<M> {
-    index: u64,
     machine: M,
+    runtime: Runtime,
 }
 
 /// The hash is that of the commands applied, so each log counts as a state of its own.
@@ -160,25 +149,27 @@ impl<M> StateMachine for Compared<Replica<M>>
 where
     M: MemoryStateMachine<Output: Clone + Debug + PartialEq + Sync> + Clone + Debug + PartialEq + Sync,
 {
-    type Command = Encoded;
-    type Output = Compared<M::Output>;
-    type Part = (u64, u64, Vec<u8>);
+    type Command = Step;
+    type Output = Compared<Option<Applied<M::Output>>>;
+    type Part = (u64, Runtime, Vec<u8>);
 
-    fn apply(&mut self, command: &Encoded) -> Self::Output {
+    fn apply(&mut self, step: &Step) -> Self::Output {
         let mut hasher = DefaultHasher::new();
-        (self.hash, command).hash(&mut hasher);
-        (self.hash, self.value.index) = (hasher.finish(), self.value.index + 1);
-        let output = apply(&mut self.value.machine, self.value.index, command);
-        check_stored::<M>(&output);
-        Compared { value: output, hash: 0 }
+        (self.hash, step).hash(&mut hasher);
+        self.hash = hasher.finish();
+        let applied = self.value.runtime.take(&mut self.value.machine, step);
+        if let Some(applied) = &applied {
+            check_stored::<M>(&applied.output);
+        }
+        Compared { value: applied, hash: 0 }
     }
 
     fn snapshot(&self) -> Vec<Self::Part> {
-        vec![(self.hash, self.value.index, encode(&self.value.machine))]
+        vec![(self.hash, self.value.runtime.clone(), encode(&self.value.machine))]
     }
 
     fn restore<'p>(&mut self, mut parts: impl Iterator<Item = &'p Self::Part>) {
-        let (hash, index, bytes) = parts.next().expect("a snapshot has one part");
-        *self = Compared { value: Replica { index: *index, machine: decode(bytes) }, hash: *hash };
+        let (hash, runtime, bytes) = parts.next().expect("a snapshot has one part");
+        *self = Compared { value: Replica { machine: decode(bytes), runtime: runtime.clone() }, hash: *hash };
     }
 }

@@ -5,6 +5,7 @@
 
 pub mod check_machine;
 pub mod observed;
+mod steps;
 
 // The links in the documentation of this group name public items through `super`.
 #[cfg(doc)]
