@@ -31,18 +31,12 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let mut args = std::env::args().skip(1);
     let id: usize = args.next().ok_or("usage: campaign ID ADDRESS...")?.parse()?;
     let reports = Replicated::open(Reports::default(), Options::new(format!("campaign-{id}"), id, args)).await?;
-    let locks = reports.locks();
     loop {
-        let guard = locks.campaign("reporter", &format!("process {id}")).await?;
-        tokio::select! {
-            () = lead(&reports, guard.token()) => {}
-            () = guard.lost() => eprintln!("another process may lead now"),
-        }
-        guard.release().await;
+        reports.locks().lead("reporter", &format!("process {id}"), |token| report(&reports, token)).await?;
     }
 }
 
-async fn lead(reports: &Replicated<Reports>, token: u64) {
+async fn report(reports: &Replicated<Reports>, token: u64) {
     while let Ok(true) = reports.propose(token).await {
         println!("leading with token {token}");
         tokio::time::sleep(Duration::from_secs(1)).await;

@@ -171,6 +171,49 @@ fn a_killed_leader_leads_again_with_a_larger_token() {
     assert!(tokens[0] < tokens[1], "{tokens:?}");
 }
 
+/// Returns the status and the body of the response, unless the server is down.
+fn request(address: &str, line: &str, body: &str) -> Option<(u16, String)> {
+    let mut stream = TcpStream::connect(address).ok()?;
+    stream.set_read_timeout(Some(Duration::from_secs(60))).expect("it is not zero");
+    write!(stream, "{line} HTTP/1.0\r\ncontent-length: {}\r\n\r\n{body}", body.len()).ok()?;
+    let mut response = String::new();
+    stream.read_to_string(&mut response).ok()?;
+    let (head, body) = response.split_once("\r\n\r\n")?;
+    Some((head.split(' ').nth(1)?.parse().ok()?, body.into()))
+}
+
+#[test]
+fn the_registry_keeps_its_watches_and_leases_through_a_lost_machine() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let founders = [(); 3].map(|()| free_address());
+    let http = [(); 3].map(|()| free_address());
+    let start = |id: usize| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_registry"));
+        command.arg(id.to_string()).args([&http[id], &founders[id]]).args(&founders).current_dir(&directory);
+        Running(command.stdout(Stdio::null()).spawn().expect("it starts"))
+    };
+    let call = |id: usize, line: &str, body: &str| {
+        until(line, || request(&http[id], line, body).filter(|(status, _)| *status != 503))
+    };
+    let changes_after = |id, index: u64| -> (u64, serde_json::Value) {
+        serde_json::from_str(&call(id, &format!("GET /changes/{index}"), "").1).expect("an index and events")
+    };
+    let mut processes = Vec::from_iter((0..3).map(start));
+    for id in 0..3 {
+        call(id, "GET /ready", "");
+    }
+    assert_eq!(call(0, "PUT /instances/web", "10.0.0.1:80").0, 200);
+    let (index, up) = changes_after(1, 0);
+    assert_eq!(up.to_string(), r#"[{"Up":{"address":"10.0.0.1:80","name":"web"}}]"#);
+
+    drop(processes.remove(1));
+    fs::remove_dir_all(directory.path().join("1")).expect("it exists");
+    processes.push(start(1));
+    assert_eq!(changes_after(1, index).1.to_string(), r#"[{"Down":{"name":"web"}}]"#);
+    assert!(call(2, "GET /instances", "").1.ends_with(",{}]"));
+    assert_eq!(call(2, "GET /changes/1000000", "").0, 410);
+}
+
 #[test]
 fn an_application_is_upgraded_one_replica_at_a_time() {
     let output = run(env!("CARGO_BIN_EXE_upgrade"));

@@ -30,14 +30,11 @@ async fn serve(arguments: &[String]) -> Result<(), Box<dyn Error>> {
     }
     let [directory, outbox, http_address, address, founders @ ..] = arguments else { return Err(USAGE.into()) };
     std::fs::create_dir_all(outbox)?;
-    let mut options = match founders.iter().position(|founder| founder == address) {
-        Some(id) => Options::new(directory, id, founders),
-        None => Options::new(directory, 0, [address]).join_through(founders),
-    };
+    let mut options = Options::deployed(directory, address, founders);
     if let Some(file) = std::env::var_os("SECRET_FILE") {
         options = options.secret_file(file);
     }
-    let queue = Replicated::open(Queue::default(), release::declare_version(options.replace_if_wiped())).await?;
+    let queue = Replicated::open(Queue::default(), release::declare_version(options)).await?;
     let listener = TcpListener::bind(http_address).await?;
     tokio::select! {
         served = axum::serve(listener, api::router(queue.clone())) => served?,
