@@ -4,7 +4,6 @@ use crate::Error;
 use crate::arguments::Arguments;
 use crate::client::Connection;
 use crate::meters::{self, Spent};
-use crate::process::Process;
 use crate::session::Endpoint;
 use crate::side::{Program, Side};
 use hyper::StatusCode;
@@ -13,7 +12,8 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
-use synod_service_bench::machine;
+use synod_service_bench::process::Process;
+use synod_service_bench::{etcd, machine};
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 
@@ -47,7 +47,7 @@ impl Cluster {
             let mut command = machine::command(file, arguments.sync_ms)?;
             match side {
                 Side::Synod => synod(&mut command, (file, engine), directory.path(), (clients, peers), id)?,
-                Side::Etcd => etcd(&mut command, directory.path(), (clients, peers), id),
+                Side::Etcd => etcd::configure(&mut command, directory.path(), (clients, peers), id),
             }
             nodes.push(Process::start(&mut command, &directory.path().join(format!("log-{id}")))?);
         }
@@ -125,15 +125,4 @@ fn synod(
     }
     command.args(["serve", "--config"]).arg(config);
     Ok(())
-}
-
-/// Sets up `command` to run an etcd node with default tuning.
-fn etcd(command: &mut Command, directory: &Path, (clients, peers): (&[SocketAddr], &[SocketAddr]), id: usize) {
-    let (client, peer) = (format!("http://{}", clients[id]), format!("http://{}", peers[id]));
-    let members: Vec<String> = peers.iter().enumerate().map(|(id, peer)| format!("node-{id}=http://{peer}")).collect();
-    command.arg("--data-dir").arg(directory.join(format!("data-{id}")));
-    command.args(["--name", &format!("node-{id}"), "--logger", "zap", "--log-level", "error"]);
-    command.args(["--listen-client-urls", &client, "--advertise-client-urls", &client]);
-    command.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer]);
-    command.args(["--initial-cluster", &members.join(","), "--initial-cluster-state", "new"]);
 }

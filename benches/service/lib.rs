@@ -1,6 +1,8 @@
-//! What the two benchmarks of this package share: their nodes are processes on this machine.
+//! What the benchmarks of this package share: their nodes are processes on this machine.
 
+pub mod etcd;
 pub mod machine;
+pub mod process;
 pub mod statistics;
 
 /// Any error of a benchmark.

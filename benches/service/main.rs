@@ -28,7 +28,6 @@ mod figures;
 mod limit;
 mod load;
 mod meters;
-mod process;
 mod session;
 mod side;
 mod table;

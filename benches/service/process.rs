@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 /// The timeout for a graceful shutdown.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
+/// A running node.
 pub struct Process {
     child: Child,
     log: PathBuf,
@@ -25,6 +26,7 @@ impl Process {
         Ok(Process { child, log: log.into() })
     }
 
+    /// Returns the process ID.
     pub fn id(&self) -> u32 {
         self.child.id()
     }
