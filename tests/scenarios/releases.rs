@@ -17,10 +17,12 @@ pub struct Edit {
     pub command: (u64, String),
 }
 
-pub fn upgrade() -> Upgrade {
-    Upgrade::to(1)
-        .commands(|command| Edit { is_new: false, command }, |edit| (!edit.is_new).then_some(edit.command))
-        .snapshots(|chain: Chain| Next { converted_at: chain.index, chain })
+/// Only a reversible upgrade takes snapshots during its trial.
+pub fn upgrade(is_reversible: bool) -> Upgrade {
+    let upgrade = Upgrade::to(1)
+        .commands(|command| Edit { is_new: false, command }, |edit| (!edit.is_new).then_some(edit.command));
+    let up = |chain: Chain| Next { converted_at: chain.index, chain };
+    if is_reversible { upgrade.reversible_snapshots(up, |next| Some(next.chain)) } else { upgrade.snapshots(up) }
 }
 
 /// Version 1 gives a command another effect, so that a replay under a wrong version gives another state.

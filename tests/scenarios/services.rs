@@ -41,7 +41,7 @@ pub fn scenario(seed: u64) -> Scenario {
         8 => {
             let next = move || Next { converted_at: 0, chain: initial() };
             let edit = move |number: u64| Edit { is_new: number.is_multiple_of(50), command: command(number) };
-            Scenario::in_memory(initial, command).upgrade(Scenario::in_memory(next, edit), hold(upgrade()))
+            Scenario::in_memory(initial, command).upgrade(Scenario::in_memory(next, edit), hold(upgrade(is_held)))
         }
         9 => Scenario::on_disk(initial, command).upgrade(Scenario::on_disk(initial, command), hold(Upgrade::to(1))),
         _ => Scenario::locks(),

@@ -83,6 +83,13 @@ impl Shape {
         self.nodes.is_empty()
     }
 
+    /// Returns whether every part of the type was traced.
+    pub fn is_complete(&self) -> bool {
+        let has_children =
+            |node: Node<'_>| node.kind == ACCEPTED || (0..node.names.len()).all(|index| node.child(index).is_some());
+        !self.is_empty() && self.nodes.keys().filter_map(|path| self.node(path.clone())).all(has_children)
+    }
+
     /// Renamed fields and variants, and enum variants at the end, make no difference.
     pub fn difference(&self, old: &Shape, may_append: bool) -> Option<String> {
         compare(old.node(String::new())?, self.node(String::new())?, "the type", may_append)
@@ -201,6 +208,20 @@ mod tests {
         OtherTree { Node(Box<OtherTree>, Box<OtherTree>), Leaf(Inserted) }
         Picky { Address(std::net::IpAddr), Letter(Invalid, First), Plain(First) }
         OtherPicky { Address(std::net::IpAddr), Letter(Invalid, First), Plain(Removed) }
+    }
+
+    #[test]
+    fn a_shape_is_complete_only_without_an_untraced_part() {
+        #[derive(Deserialize)]
+        #[serde(tag = "kind")]
+        enum Tagged {
+            Unit,
+        }
+
+        assert!(Shape::of::<HashMap<String, (Vec<Extended>, Option<std::time::SystemTime>, Aliased)>>().is_complete());
+        for shape in [Shape::of::<Picky>(), Shape::of::<Vec<Tagged>>(), Shape::of::<serde_json::Value>()] {
+            assert!(!shape.is_complete(), "{shape:?}");
+        }
     }
 
     struct Invalid;

@@ -1,6 +1,7 @@
 //! A queue of jobs in several releases, on machines that an orchestrator runs.
 
 mod changed_types;
+mod long_trials;
 mod new_machines;
 
 use serde::{Deserialize, Serialize};

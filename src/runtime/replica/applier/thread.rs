@@ -7,6 +7,7 @@ mod flushes;
 mod invariants;
 mod numbering;
 mod transfers;
+mod trial;
 mod unsavable;
 mod upgrade;
 
@@ -165,6 +166,7 @@ impl<A: Application> Thread<A> {
         }
         self.examine();
         self.poll_digest().map_err(Error::machine)?;
+        self.shorten_pinned_journal().map_err(Error::machine)?;
         self.poll_upgrade()
     }
 

@@ -180,7 +180,7 @@ impl<C, O> Replica<C, O> {
     /// Stores this replica's state now, so that a restart replays no earlier command, and returns the index of the last
     /// command in it. A machine in memory writes a snapshot, and one on disk is flushed. The log keeps its
     /// [usual length](super::Options::log_bytes). Until the program's [version](super::Upgrade) takes effect, a machine
-    /// in memory is only flushed too.
+    /// in memory is only flushed too, and takes snapshots [by itself](super::Upgrade#long-trials).
     ///
     /// # Errors
     ///

@@ -4,10 +4,10 @@ use super::handle::Replica;
 use crate::runtime::codec::{Encoding, Variant};
 use crate::runtime::replica::COMMAND_LIMIT;
 use crate::runtime::replica::error::{Error, MachineError};
-use crate::runtime::replica::values::command_type::CommandType;
 use crate::runtime::replica::values::encoding::Blob;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::tagged::Tagged;
+use crate::runtime::replica::values::value_type::ValueType;
 use serde::{Serialize, de::DeserializeOwned};
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::time::timeout;
@@ -64,7 +64,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
         reduced.map_or(Ok(None), |bytes| shared.settings.upgrades.downgrade(tag, bytes[..].into()))
     }
 
-    fn command_type(&self) -> CommandType {
+    fn command_type(&self) -> ValueType {
         self.shared.settings.upgrades.command_type.expect("opening the replica has set it")
     }
 

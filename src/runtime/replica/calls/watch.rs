@@ -79,7 +79,7 @@ impl<E: Serialize + DeserializeOwned> Watch<E> {
     ///
     /// No error skips an event.
     ///
-    /// - [`Error::EventsGone`] if the watcher has fallen too far behind, or if `E` cannot read an event of an earlier
+    /// - [`Error::EventsGone`] if the watcher has fallen too far behind, or if `E` cannot read an event of another
     ///   [version](super::Upgrade). Read the state again, and start a new watch.
     /// - [`Error::Unavailable`] if the replica has had no leader for the [timeout](super::Options::timeout), so that it
     ///   may be missing events. Call again, or resume on another replica.
@@ -118,7 +118,7 @@ impl<E: Serialize + DeserializeOwned> Watch<E> {
     }
 
     fn decode(&self, batch: &Batch) -> Result<Vec<E>, Error> {
-        batch.decode().map_err(|_| match batch.version < self.shared.settings.upgrades.version() {
+        batch.decode().map_err(|_| match batch.version != self.shared.settings.upgrades.version() {
             true => Error::EventsGone,
             false => Error::Invalid(format!("the machine's events are not of type {}", std::any::type_name::<E>())),
         })

@@ -23,7 +23,8 @@ const MAX_BURST: usize = 1024;
 #[derive(Debug, PartialEq)]
 enum Step {
     Fire(Reading),
-    Record(Reading),
+    /// It has the index that the machine had reached before the reading.
+    Record(Reading, u64),
     /// Waits for this time, or until the agenda or the leader changes.
     Wait(Option<Duration>),
 }
@@ -37,6 +38,7 @@ pub(super) async fn run(carrier: &Carrier) {
     while agendas.wait_for(Option::is_some).await.is_ok() {
         view.mark_unchanged();
         let agenda = *agendas.borrow_and_update();
+        // The clock is read after the agenda, so that the reading follows every command that the agenda has.
         let step = match agenda.zip(shared.reading_as_leader()) {
             None => Step::Wait(None),
             Some(_) if !shared.needs_readings() => {
@@ -53,7 +55,7 @@ pub(super) async fn run(carrier: &Carrier) {
                 burst = (2 * burst).min(MAX_BURST);
                 result
             }
-            Step::Record(reading) => carrier.repeat(Request::Elapse(reading), 1).await,
+            Step::Record(reading, seen) => carrier.repeat(Request::Elapse(reading, seen), 1).await,
             Step::Wait(time) => {
                 burst = 1;
                 tokio::select! {
@@ -84,7 +86,7 @@ fn next_step(Agenda { elapsed, next_due }: Agenda, reading: Reading) -> Step {
     if elapsed.last.is_some_and(|last| last.tenure > reading.tenure) {
         return Step::Wait(None);
     }
-    let Some((now, last)) = elapsed.at(reading).zip(elapsed.last) else { return Step::Record(reading) };
+    let Some((now, last)) = elapsed.at(reading).zip(elapsed.last) else { return Step::Record(reading, elapsed.index) };
     let Some(due) = next_due else { return Step::Wait(None) };
     if due < now {
         return Step::Fire(reading);
@@ -93,7 +95,7 @@ fn next_step(Agenda { elapsed, next_due }: Agenda, reading: Reading) -> Step {
     let interval = last.millis.min(due.saturating_sub(elapsed.millis) / WAIT_PER_RECORD);
     let next_record = elapsed.millis + interval.clamp(MIN_INTERVAL, MAX_INTERVAL);
     if next_record <= now {
-        return Step::Record(reading);
+        return Step::Record(reading, elapsed.index);
     }
     Step::Wait(Some(Duration::from_millis(next_record.min(due.saturating_add(1)) - now)))
 }

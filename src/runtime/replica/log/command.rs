@@ -139,7 +139,9 @@ impl Logged {
 
     /// Returns whether it only advances a monotonic clock.
     pub fn is_tick(&self) -> bool {
-        self.envelope.as_ref().is_some_and(|envelope| matches!(envelope.request, Request::Tick(_) | Request::Elapse(_)))
+        self.envelope
+            .as_ref()
+            .is_some_and(|envelope| matches!(envelope.request, Request::Tick(_) | Request::Elapse(..)))
     }
 
     pub fn has_command(&self) -> bool {

@@ -8,6 +8,7 @@ use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::values::encoding::{self, Blob, Chunks, Parts};
 use crate::runtime::replica::values::envelope::Envelope;
+use crate::runtime::replica::values::former::{Converted, Former};
 use crate::runtime::replica::values::numbering::Numbering;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
@@ -87,6 +88,11 @@ pub(crate) trait Application: Send + 'static {
     /// Stores the state so that a restart needs no earlier command.
     fn checkpoint(&mut self) -> Result<(), MachineError> {
         Ok(())
+    }
+
+    /// Replaces a pinned journal by a snapshot that the former program can read, and continues from that.
+    fn checkpoint_for(&mut self, _former: &Former<'_>) -> Converted<()> {
+        Ok(Ok(()))
     }
 
     /// Returns `None` if the machine has no queries of its command type.

@@ -2,6 +2,10 @@
 //!
 //! Commands carry readings of the leader's monotonic clock, and this clock adds up the differences within each tenure.
 //! The time between two tenures is unknown, and does not count.
+//!
+//! A command whose reading is missing, or is of another tenure, may have been proposed long after the last reading. The
+//! clock then stops, or that time would count towards the command's timers. It starts again at a reading that the
+//! leader has taken after it has applied that command.
 
 use crate::runtime::replica::values::reading::{Reading, Tenure};
 use serde::{Deserialize, Serialize};
@@ -11,29 +15,41 @@ pub(crate) struct Elapsed {
     pub millis: u64,
     /// The greatest reading so far.
     pub last: Option<Reading>,
-    /// Whether the last command had a reading of that tenure. Otherwise it may have come long after `last`, and the
-    /// time in between must not count towards its timers.
-    is_anchored: bool,
+    /// The index of the last entry that the clock has seen.
+    pub index: u64,
+    /// The index of the last entry without a reading of that tenure, until the clock is started again.
+    stopped_by: Option<u64>,
 }
 
 impl Elapsed {
-    /// Takes the reading of the next command.
-    pub fn advance(&mut self, reading: Option<Reading>) {
-        if let Some(millis) = reading.and_then(|reading| self.at(reading)) {
+    /// Takes the reading of the entry with this index.
+    pub fn advance(&mut self, index: u64, reading: Option<Reading>) {
+        let tenure = |reading: Option<Reading>| reading.map(|reading| reading.tenure);
+        if reading.is_none() || tenure(reading) < tenure(self.last) {
+            self.stopped_by = Some(index);
+        } else if tenure(reading) > tenure(self.last) {
+            self.stopped_by = Some(self.index);
+        } else if let Some(millis) = reading.and_then(|reading| self.at(reading)) {
             self.millis = self.millis.max(millis);
         }
         self.last = self.last.max(reading);
-        self.is_anchored = reading.zip(self.last).is_some_and(|(reading, last)| reading.tenure == last.tenure);
+        self.index = index;
     }
 
-    /// Returns the tenure whose readings can be compared with this clock.
-    pub fn anchor(&self) -> Option<Tenure> {
-        self.last.filter(|_| self.is_anchored).map(|last| last.tenure)
+    /// Takes a reading of the leader itself, from a moment at which it had applied the entry `seen`.
+    pub fn record(&mut self, index: u64, reading: Reading, seen: u64) {
+        self.advance(index, Some(reading));
+        self.stopped_by.take_if(|stopped_by| *stopped_by <= seen);
+    }
+
+    /// Returns the tenure whose readings advance this clock, unless it is stopped.
+    pub fn running_in(&self) -> Option<Tenure> {
+        self.last.filter(|_| self.stopped_by.is_none()).map(|last| last.tenure)
     }
 
     /// Returns the time at this reading, if the two can be compared.
     pub fn at(&self, reading: Reading) -> Option<u64> {
-        let last = self.last.filter(|_| self.anchor() == Some(reading.tenure))?;
+        let last = self.last.filter(|_| self.running_in() == Some(reading.tenure))?;
         Some(self.millis.saturating_add(reading.millis).saturating_sub(last.millis))
     }
 }
@@ -41,30 +57,48 @@ impl Elapsed {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use Entry::{Command, Record, Unmeasured};
 
-    /// Returns the time after each command, given its term and its reading. The term 0 stands for no reading.
-    fn times<const N: usize>(commands: [(u64, u64); N]) -> [u64; N] {
+    enum Entry {
+        /// A term, and a reading.
+        Command(u64, u64),
+        Unmeasured,
+        /// A term, a reading, and the index that the leader had applied.
+        Record(u64, u64, u64),
+    }
+
+    /// Returns the time after each entry. They have the indices from 1 on.
+    fn times(entries: &[Entry]) -> Vec<u64> {
+        let reading = |term, millis| Reading { tenure: Tenure { restores: 0, term, leader: 0 }, millis };
         let mut clock = Elapsed::default();
-        commands.map(|(term, millis)| {
-            clock.advance((term > 0).then_some(Reading { tenure: Tenure { restores: 0, term, leader: 0 }, millis }));
+        let apply = |(index, entry): (u64, &Entry)| {
+            match *entry {
+                Command(term, millis) => clock.advance(index, Some(reading(term, millis))),
+                Unmeasured => clock.advance(index, None),
+                Record(term, millis, seen) => clock.record(index, reading(term, millis), seen),
+            }
             clock.millis
-        })
+        };
+        (1..).zip(entries).map(apply).collect()
     }
 
     #[test]
     fn readings_of_one_tenure_count_once_in_any_order() {
-        assert_eq!(times([(1, 100), (1, 130), (1, 120), (1, 150)]), [0, 30, 30, 50]);
+        assert_eq!(times(&[Record(1, 100, 0), Command(1, 130), Command(1, 120), Command(1, 150)]), [0, 30, 30, 50]);
     }
 
     #[test]
-    fn the_time_between_two_tenures_does_not_count() {
-        assert_eq!(times([(1, 100), (1, 110), (2, 5000), (2, 5010)]), [0, 10, 10, 20]);
+    fn a_new_leader_starts_the_clock_although_commands_of_its_tenure_keep_arriving() {
+        let entries = [Record(1, 100, 0), Command(1, 110), Command(2, 5020), Record(2, 5000, 2), Command(2, 5030)];
+        assert_eq!(times(&entries), [0, 10, 10, 10, 20]);
     }
 
     #[test]
-    fn the_time_before_a_command_without_a_current_reading_does_not_count() {
-        for late in [(0, 0), (1, 9000)] {
-            assert_eq!(times([(2, 100), late, late, (2, 5000), (2, 5010)]), [0, 0, 0, 0, 10]);
+    fn a_reading_that_may_precede_an_unmeasured_command_does_not_start_the_clock() {
+        for late in [Unmeasured, Command(1, 9000)] {
+            let entries =
+                [Record(2, 100, 0), late, Command(2, 200), Record(2, 300, 1), Record(2, 5000, 4), Command(2, 5010)];
+            assert_eq!(times(&entries), [0, 0, 0, 0, 0, 10]);
         }
     }
 }

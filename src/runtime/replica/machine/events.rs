@@ -18,7 +18,7 @@ const OVERHEAD: u64 = 64;
 /// The events of one command.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Batch {
-    /// The version that was in effect.
+    /// The version of the program that has encoded them.
     pub version: u32,
     /// A [stream](encoding::append) of CBOR.
     pub events: Blob,

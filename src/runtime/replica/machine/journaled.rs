@@ -6,7 +6,7 @@ use super::events;
 use super::keys::Name;
 use super::locks::queues::Queues;
 use super::output_codec::OutputCodec;
-use super::runtime_state::RuntimeState;
+use super::runtime_state::{self, RuntimeState};
 use crate::runtime::codec::{Digest, Encoding, Format, Specimen};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::storage::journal::{CHUNK, Journal, Omissions, Snapshot};
@@ -14,9 +14,11 @@ use crate::runtime::replica::storage::recorded_digest::{RecordedDigest, ReplayDi
 use crate::runtime::replica::storage::state_file::Medium;
 use crate::runtime::replica::values::encoding::{self, Blob, Chunks, OwnedChunks, Parts};
 use crate::runtime::replica::values::envelope::Envelope;
+use crate::runtime::replica::values::former::{Converted, Former};
 use crate::runtime::replica::values::numbering::Numbering;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
+use crate::runtime::replica::values::value_type::ValueType;
 use std::any::Any;
 
 /// A state machine in memory, in terms of encoded values.
@@ -28,6 +30,7 @@ pub(crate) trait State: Sized + Send + 'static {
     const OUTPUTS: OutputCodec<Self::Output> = OutputCodec::none();
 
     fn format() -> Format;
+    fn part_type() -> ValueType;
     fn check_postcard() -> Result<(), String>;
     fn apply(&mut self, context: &Context<'_>, command: &[u8]) -> Result<Self::Output, MachineError>;
     fn read(&self, query: &[u8]) -> Result<Option<Self::Output>, MachineError>;
@@ -131,6 +134,7 @@ impl<S: State> Journaled<S> {
     fn replay(&mut self) -> Result<(), MachineError> {
         // A later replay follows a peer's snapshot, which replaces the state that had the digest.
         let expected = self.journal.expected.take();
+        self.whole.runtime.program = self.journal.upgrades.version();
         let Some((header, mut reader)) = self.journal.file.open()? else { return Ok(()) };
         let upgrades = self.journal.upgrades.clone();
         upgrades.since(header.tag)?;
@@ -260,6 +264,23 @@ impl<S: State> Application for Journaled<S> {
 
     fn checkpoint(&mut self) -> Result<(), MachineError> {
         self.with_journal(Journal::checkpoint)
+    }
+
+    fn checkpoint_for(&mut self, former: &Former<'_>) -> Converted<()> {
+        let mut parts = Vec::new();
+        for part in encoding::parts(self.snapshot(CHUNK.get(), self.journal.encoding)?) {
+            let converted = match part? {
+                part if encoding::is_of_runtime(&part) => runtime_state::for_former(part, former)?,
+                part => former.part(part, S::part_type())?,
+            };
+            match converted {
+                Ok(part) => parts.push(part),
+                Err(reason) => return Ok(Err(reason)),
+            }
+        }
+        self.journal.rebase(self.journal.index, former.version, &mut parts.into_iter().map(Ok))?;
+        // The state on trial must depend only on the base, like that of a peer that fetches it.
+        self.load().map(Ok)
     }
 
     fn digest(&self) -> Result<Option<Digest>, MachineError> {

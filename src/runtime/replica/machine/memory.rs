@@ -7,6 +7,7 @@ use crate::consensus::replicated_log::StateMachine;
 use crate::runtime::codec::{Digest, Encoding, Format, Specimen, check_postcard, specimen};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{self, OwnedChunks, Parts};
+use crate::runtime::replica::values::value_type::ValueType;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::any::Any;
@@ -108,6 +109,10 @@ impl<M: MemoryStateMachine> State for Ordinary<M> {
         Format::of::<M::Command, M>()
     }
 
+    fn part_type() -> ValueType {
+        ValueType::of::<M>()
+    }
+
     fn check_postcard() -> Result<(), String> {
         check_postcard::<M::Command>().and(check_postcard::<M>())
     }
@@ -181,6 +186,10 @@ where
 
     fn format() -> Format {
         Format::of::<M::Command, M::Part>()
+    }
+
+    fn part_type() -> ValueType {
+        ValueType::of::<M::Part>()
     }
 
     fn check_postcard() -> Result<(), String> {

@@ -18,6 +18,7 @@ use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::storage::journal::Omissions;
 use crate::runtime::replica::values::encoding::{Blob, RUNTIME, Undecodable, is_of_runtime};
 use crate::runtime::replica::values::envelope::{Envelope, Keyed, Request};
+use crate::runtime::replica::values::former::{Converted, Former};
 use crate::runtime::replica::values::reading::Reading;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
@@ -36,6 +37,8 @@ pub(crate) struct RuntimeState {
     pub keys: Keys,
     pub locks: Table,
     pub events: Events,
+    /// The version of this program, in which it encodes events.
+    pub program: u32,
     timers: Timers,
     elapsed: Elapsed,
     /// Whether the machine has ever needed that clock. Until then, commands carry no readings.
@@ -81,8 +84,8 @@ impl RuntimeState {
             Request::Dated(ref keyed) | Request::Keyed(ref keyed) | Request::Measured(_, Some(ref keyed)) => {
                 self.run_once(machine, invocation, keyed)
             }
-            Request::Elapse(reading) => {
-                self.elapsed.advance(Some(reading));
+            Request::Elapse(reading, seen) => {
+                self.elapsed.record(invocation.index, reading, seen);
                 Ok(Effect::Tick)
             }
             Request::Fire(reading) => self.fire(machine, invocation, reading),
@@ -117,7 +120,7 @@ impl RuntimeState {
 
     fn run<S: State>(&mut self, machine: &mut S, invocation: Invocation<'_>) -> Result<S::Output, MachineError> {
         let Invocation { index, version, .. } = invocation;
-        self.elapsed.advance(invocation.envelope.and_then(Envelope::reading));
+        self.elapsed.advance(index, invocation.envelope.and_then(Envelope::reading));
         let context = Context::in_memory(index, version, self.time, self.elapsed.millis, Holders::Table(&self.locks));
         let output = machine.apply(&context, invocation.command)?;
         let Effects { needs_clock, events, lost_event, timers } = context.into_effects();
@@ -129,7 +132,7 @@ impl RuntimeState {
             tracing::error!("cannot encode an event of command {index}, so its watchers must read again: {reason}");
             self.events = Events::after(index);
         } else if !events.is_empty() {
-            self.events.push(index, Batch { version, events: events[..].into() });
+            self.events.push(index, Batch { version: self.program, events: events[..].into() });
         }
         Ok(output)
     }
@@ -142,7 +145,7 @@ impl RuntimeState {
         invocation: Invocation<'_>,
         reading: Reading,
     ) -> Result<Effect<S::Output>, MachineError> {
-        self.elapsed.advance(Some(reading));
+        self.elapsed.advance(invocation.index, Some(reading));
         let Some(command) = self.elapsed.at(reading).and_then(|now| self.timers.take_due(now)) else {
             return Ok(Effect::Tick);
         };
@@ -234,7 +237,8 @@ impl RuntimeState {
         upgrades: &Upgrades,
     ) -> Result<Self, MachineError> {
         // The program that took the snapshot may not have emitted the events that this one does.
-        let mut state = RuntimeState { events: Events::after(index), ..RuntimeState::default() };
+        let mut state =
+            RuntimeState { events: Events::after(index), program: upgrades.version(), ..RuntimeState::default() };
         while let Some(part) = parts.next_if(|part| part.as_ref().is_ok_and(|part| is_of_runtime(part))) {
             match Part::decode(&part?)? {
                 Part::Time(time) => state.time = time,
@@ -268,6 +272,23 @@ pub(crate) fn without_time(part: Vec<u8>) -> Result<Vec<u8>, MachineError> {
     let has_time = is_of_runtime(&part) && matches!(Part::decode(&part)?, Part::Time(_));
     // The time 0 stands for a machine without keys and locks.
     Ok(if has_time { Part::Time(1).encode() } else { part })
+}
+
+/// Converts a part of the runtime for the former program. Its watchers are told of events that it cannot read.
+pub(crate) fn for_former(part: Vec<u8>, former: &Former<'_>) -> Converted<Vec<u8>> {
+    Ok(match Part::decode(&part)? {
+        Part::Keys(_, records) => former.outputs().map(|version| Part::Keys(version, records).encode()),
+        Part::Timers(_, mut timers) => {
+            for (_, timer) in &mut timers {
+                match former.command(timer.command.clone())? {
+                    Ok(command) => timer.command = command,
+                    Err(reason) => return Ok(Err(reason)),
+                }
+            }
+            Ok(Part::Timers(former.version, timers).encode())
+        }
+        _ => Ok(part),
+    })
 }
 
 fn in_parts<T>(mut items: impl Iterator<Item = T>, weight: fn(&T) -> u64) -> impl Iterator<Item = Vec<T>> {

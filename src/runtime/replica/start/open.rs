@@ -30,8 +30,8 @@ use crate::runtime::replica::packs::timeouts;
 use crate::runtime::replica::shared::call::Input;
 use crate::runtime::replica::shared::{Senders, Shared};
 use crate::runtime::replica::storage::RECORD;
-use crate::runtime::replica::values::command_type::CommandType;
 use crate::runtime::replica::values::tag::Tag;
+use crate::runtime::replica::values::value_type::ValueType;
 use crate::runtime::replica::versions::program::{Exchanges, ORIGIN, Program};
 use crate::runtime::transport::Transport;
 use crate::runtime::transport::tcp::Tcp;
@@ -110,7 +110,7 @@ pub(crate) async fn start<C: Serialize + DeserializeOwned, A: Application>(
     if options.config.encoding == Some(Encoding::Postcard) {
         A::check_postcard().map_err(Error::Invalid)?;
     }
-    options.upgrades.command_type.get_or_insert(CommandType::of::<C>());
+    options.upgrades.command_type.get_or_insert(ValueType::of::<C>());
     let (sandbox, id) = (options.sandbox.clone(), options.config.id);
     let start = Box::pin(start_tasks(machine, options));
     let (inputs, shared) = match sandbox {

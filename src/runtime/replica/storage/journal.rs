@@ -2,7 +2,7 @@
 //!
 //! A flush appends to it, and replaces it with a new snapshot once it has doubled. The cost of snapshots is therefore
 //! proportional to that of the commands. While the previous program may return, the journal is *pinned*: it keeps that
-//! program's snapshot and version, and only grows.
+//! program's version, and its snapshot is replaced only by one that such a program can read.
 //!
 //! Until a flush, the node's log keeps the commands. If a snapshot is much shorter than they are, the flush writes that
 //! instead, and they never reach this file. A flush is [deferred](Journal::gains_by_deferring) to that end.
@@ -135,6 +135,15 @@ impl Journal {
         let may_take_snapshot = !self.is_pinned() && !self.is_rewriting() && self.retry_length == 0;
         let gains = |snapshot| bytes > snapshot * SNAPSHOT_COST.get() && self.pending_bytes() < snapshot * NEGLIGIBLE;
         may_take_snapshot && self.lengths.is_some_and(|(_, snapshot)| gains(snapshot))
+    }
+
+    /// Returns the length of the file, if that has doubled since its snapshot.
+    pub fn excessive_length(&self) -> Option<u64> {
+        self.lengths.filter(|(length, snapshot)| self.has_doubled(*length, *snapshot)).map(|(length, _)| length)
+    }
+
+    fn has_doubled(&self, length: u64, snapshot: u64) -> bool {
+        length >= snapshot.saturating_add(snapshot.max(self.min_growth))
     }
 
     /// Returns whether a replay of the file would apply the command with this index.
@@ -301,7 +310,7 @@ impl Journal {
     /// Returns whether the pending commands should go into a new snapshot, given the lengths of the file and its own.
     fn is_snapshot_due(&self, length: u64, snapshot: u64) -> bool {
         let added = self.pending_bytes();
-        let has_doubled = length + added >= snapshot.saturating_add(snapshot.max(self.min_growth));
+        let has_doubled = self.has_doubled(length + added, snapshot);
         let is_cheaper = added > snapshot * SNAPSHOT_COST.get();
         (has_doubled || is_cheaper) && length + added >= self.retry_length
     }

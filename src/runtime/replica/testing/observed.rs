@@ -20,12 +20,13 @@ use crate::runtime::replica::start::open;
 use crate::runtime::replica::start::options::Options;
 use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::storage::state_file::{Header, Medium};
-use crate::runtime::replica::values::command_type::CommandType;
 use crate::runtime::replica::values::encoding::{self, Chunks, OwnedChunks, Parts};
 use crate::runtime::replica::values::envelope::Envelope;
+use crate::runtime::replica::values::former::{Converted, Former};
 use crate::runtime::replica::values::numbering::Numbering;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
+use crate::runtime::replica::values::value_type::ValueType;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::any::Any;
 use std::borrow::Cow;
@@ -171,18 +172,18 @@ where
 }
 
 /// Lets the runtime examine the application's command within a numbered one.
-fn numbered_type<C: Serialize + DeserializeOwned>() -> CommandType {
-    CommandType {
+fn numbered_type<C: Serialize + DeserializeOwned>() -> ValueType {
+    ValueType {
         recode: |command, encoding| {
             encoding::decode::<C>(&command.decode::<Command>()?.1)?;
             command.recode::<Command>(encoding)
         },
         new_variant: |command, added| {
-            (CommandType::of::<C>().new_variant)(&encoding::decode::<Command>(command)?.1, added)
+            (ValueType::of::<C>().new_variant)(&encoding::decode::<Command>(command)?.1, added)
         },
         without_new_fields: |command, new, old| {
             let (number, inner): Command = encoding::decode(command)?;
-            let reduced = (CommandType::of::<C>().without_new_fields)(&inner, new, old)?;
+            let reduced = (ValueType::of::<C>().without_new_fields)(&inner, new, old)?;
             let numbered = |inner| encoding::encode(&(number, Bytes::from(inner)), Encoding::of(command));
             Ok(reduced.map(numbered).transpose()?)
         },
@@ -309,6 +310,10 @@ impl<A: Application> Application for Observed<A> {
         self.machine.load()
     }
 
+    fn checkpoint_for(&mut self, former: &Former<'_>) -> Converted<()> {
+        self.machine.checkpoint_for(former)
+    }
+
     fn digest(&self) -> Result<Option<Digest>, MachineError> {
         self.machine.digest()
     }
@@ -401,6 +406,10 @@ impl<S: State> State for Numbered<S> {
 
     fn format() -> Format {
         S::format()
+    }
+
+    fn part_type() -> ValueType {
+        S::part_type()
     }
 
     fn check_postcard() -> Result<(), String> {

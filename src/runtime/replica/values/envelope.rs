@@ -41,8 +41,9 @@ pub(crate) enum Request {
     Tick(Tick),
     /// Like [`Plain`](Self::Plain) or [`Keyed`](Self::Keyed), and advances the elapsed time first.
     Measured(Reading, Option<Keyed>),
-    /// Advances the elapsed time. It has no command.
-    Elapse(Reading),
+    /// Advances or starts the elapsed time. It has the index that the leader had applied before the reading, and no
+    /// command.
+    Elapse(Reading, u64),
     /// Advances the elapsed time, and applies the command of the first timer if that is due. It has no command itself.
     Fire(Reading),
 }
@@ -62,7 +63,7 @@ impl Envelope {
 
     /// Returns whether a command of the application goes with the envelope. Otherwise its bytes are empty.
     pub fn has_command(&self) -> bool {
-        !matches!(self.request, Request::Lock(_) | Request::Tick(_) | Request::Elapse(_) | Request::Fire(_))
+        !matches!(self.request, Request::Lock(_) | Request::Tick(_) | Request::Elapse(..) | Request::Fire(_))
     }
 
     pub fn is_lock(&self) -> bool {
@@ -78,7 +79,7 @@ impl Envelope {
 
     pub fn reading(&self) -> Option<Reading> {
         match self.request {
-            Request::Measured(reading, _) | Request::Elapse(reading) | Request::Fire(reading) => Some(reading),
+            Request::Measured(reading, _) | Request::Elapse(reading, _) | Request::Fire(reading) => Some(reading),
             _ => None,
         }
     }
@@ -149,7 +150,7 @@ mod tests {
 
         let reading = Reading { tenure: Tenure { restores: 1, term: 2, leader: 3 }, millis: 4 };
         assert_eq!(Envelope::new(Request::Measured(reading, None)).wrap(&[7]), [0xfe, 0, 6, 1, 2, 3, 4, 0, 7]);
-        assert_eq!(Envelope::new(Request::Elapse(reading)).wrap(&[]), [0xfe, 0, 7, 1, 2, 3, 4]);
+        assert_eq!(Envelope::new(Request::Elapse(reading, 5)).wrap(&[]), [0xfe, 0, 7, 1, 2, 3, 4, 5]);
         assert_eq!(Envelope::new(Request::Fire(reading)).wrap(&[]), [0xfe, 0, 8, 1, 2, 3, 4]);
     }
 }

@@ -1,8 +1,8 @@
 //! The versions of an application's commands and snapshots, and the conversions between them.
 
-use super::command_type::CommandType;
 use super::encoding::{self, Blob};
 use super::tag::Tag;
+use super::value_type::ValueType;
 use crate::runtime::codec::{EMBEDDED, Encoding, Format, Shape};
 use crate::runtime::replica::error::MachineError;
 use serde::Serialize;
@@ -34,7 +34,21 @@ type Convert = dyn Fn(&[u8]) -> Result<Option<Vec<u8>>, MachineError> + Send + S
 /// - A [`DiskStateMachine`](super::DiskStateMachine) whose upgrade converts snapshots has converted its own files. An
 ///   old replica that needs a snapshot from it stops, and catches up once it is upgraded.
 /// - A command has used a change that the record of types cannot see, and the upgrade has no `down`.
+/// - A field or variant of the state was renamed with an `alias` instead of a conversion, and the trial was long.
 /// - The release had no new version, and has stored data with its own types.
+///
+/// # Long trials
+///
+/// On trial, the journal of a machine in memory must stay readable by the old release. When it has doubled, and has
+/// grown by four times [`log_bytes`](super::Options::log_bytes), the replica writes a snapshot with the old types, and
+/// continues from that. In these cases it logs a warning instead, and the journal grows until the version takes effect:
+///
+/// - The upgrade converts snapshots, but not [back](Self::reversible_snapshots).
+/// - It does not convert them, and the [record of types](#what-is-checked) lacks a part of the state's type, or that
+///   type is recursive. If the type is unchanged, declare `reversible_snapshots(|state: State| state, Some)`.
+/// - The state or a timer uses a new variant, or has a new field that is not at its default.
+/// - The upgrade converts [outputs](Self::outputs), and some are stored.
+/// - The state is [reported to differ](super::Status::state_differs) from that of another member.
 ///
 /// # Changes without a version
 ///
@@ -53,7 +67,8 @@ type Convert = dyn Fn(&[u8]) -> Result<Option<Vec<u8>>, MachineError> + Send + S
 /// No digest covers the commands after the last one, those of a trial, or a release with another type of state. If a
 /// release changes `apply` for those and ignores the version, their effects differ from the acknowledged ones. The
 /// replicas still begin the version with equal states: each takes the last snapshot of the old release, and replays
-/// the later commands with the new one.
+/// the later commands with the new one. A snapshot of a [long trial](#long-trials) counts as one of the old release.
+/// It can spread the new effects, or leave states that differ, unless the replicas have noticed a difference before.
 ///
 /// A change of the state's type that the [record of types](#what-is-checked) cannot see looks like a changed `apply`.
 /// Start the old release once more, and shut it down.
@@ -114,7 +129,18 @@ impl Upgrade {
         Old: Serialize + DeserializeOwned + 'static,
         New: Serialize + DeserializeOwned + 'static,
     {
-        Upgrade { parts: Some(Conversion::new(up, |_| None)), ..self }
+        self.reversible_snapshots(up, |_| None)
+    }
+
+    /// Like [`snapshots`](Self::snapshots), with a conversion back to the old type. A replica then also takes snapshots
+    /// [during the trial](Self#long-trials). `down` must return the state that the old release has after the same
+    /// commands, or `None` if it cannot.
+    pub fn reversible_snapshots<Old, New>(self, up: fn(Old) -> New, down: fn(New) -> Option<Old>) -> Self
+    where
+        Old: Serialize + DeserializeOwned + 'static,
+        New: Serialize + DeserializeOwned + 'static,
+    {
+        Upgrade { parts: Some(Conversion::new(up, down)), ..self }
     }
 
     /// Sets the conversion of the outputs that are [stored](super::MemoryStateMachine::OUTPUTS) for retries. Without
@@ -128,7 +154,7 @@ impl Upgrade {
     }
 
     /// Holds this version back until an operator calls [`confirm_version`](super::Replica::confirm_version), even if
-    /// all members run it. Until then they can be rolled back, and the journal of a machine in memory keeps growing.
+    /// all members run it. Until then they can be rolled back.
     ///
     /// A cluster whose founders all run this program has nothing to return to, and begins with its version.
     pub fn hold_until_confirmed(self) -> Self {
@@ -199,7 +225,7 @@ pub(crate) struct Upgrades {
     /// In order. The last one gives the application's version.
     steps: Vec<Upgrade>,
     /// The type of the current commands, which is known once the replica is opened.
-    pub command_type: Option<CommandType>,
+    pub command_type: Option<ValueType>,
     /// A version whose types have changed without a conversion, with the reason to refuse its postcard. Postcard has no
     /// names, so it may decode as another value.
     pub changed_layout: Option<(u32, String)>,
@@ -287,6 +313,20 @@ impl Upgrades {
     /// Returns whether the snapshots of this version differ from the current ones.
     pub fn converts_parts_of(&self, version: u32) -> bool {
         self.steps.iter().any(|upgrade| upgrade.version > version && upgrade.converts_parts())
+    }
+
+    pub fn converts_outputs_of(&self, version: u32) -> bool {
+        self.steps.iter().any(|upgrade| upgrade.version > version && upgrade.outputs.is_some())
+    }
+
+    /// Converts a current snapshot part to one of this version, if the upgrades can do that.
+    pub fn downgrade_part(&self, version: u32, mut part: Vec<u8>) -> Result<Option<Vec<u8>>, MachineError> {
+        let upgrades = self.steps.iter().rev().filter(|upgrade| upgrade.version > version);
+        for conversion in upgrades.filter_map(|upgrade| upgrade.parts.as_ref()) {
+            let Some(old) = conversion.down(&part)? else { return Ok(None) };
+            part = old;
+        }
+        Ok(Some(part))
     }
 
     /// Converts a snapshot part with this tag to a current one.

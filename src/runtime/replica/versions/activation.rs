@@ -1,7 +1,8 @@
 //! The protocol by which a new version of the application takes effect. It is pure, and `model.rs` checks it.
 //!
 //! An upgraded replica is *on trial*: it serves, and keeps its journal in the old version. It has converted the last
-//! snapshot of the old program, its *base*, and applies the later commands itself. Its state depends on that base.
+//! snapshot of the old program, its *base*, and applies the later commands itself. Its state depends on that base. In a
+//! long trial it writes a later base itself, which the model lacks.
 //!
 //! 1. Once all members run the new version, and a held one is confirmed, each reports its base in the log.
 //! 2. A member with an earlier base than another fetches that snapshot, replays its commands, and reports again.

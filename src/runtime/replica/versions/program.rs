@@ -209,7 +209,12 @@ impl Program {
         let old_command = in_effect.filter(|old| !is_converted && *old != own);
         let of_next_version = old_command.map(|old| own.added_variants(old, self.has_names)).unwrap_or_default();
         let variants = self.lacking.values().flatten().chain(&of_next_version).cloned().collect();
-        Restrictions { variants, of_next_version, old_command: old_command.cloned() }
+        Restrictions {
+            variants,
+            of_next_version,
+            old_command: old_command.cloned(),
+            in_effect: self.format_in_effect.clone(),
+        }
     }
 
     /// Assumes that the `peers` still run what this replica ran before, or something older.
@@ -254,6 +259,8 @@ pub(crate) struct Restrictions {
     pub of_next_version: BTreeSet<String>,
     /// The command type of the version in effect, if it is another and has no conversion.
     pub old_command: Option<Shape>,
+    /// See [`Program::format_in_effect`].
+    pub in_effect: Option<Format>,
 }
 
 /// The remedy for a changed type in CBOR.

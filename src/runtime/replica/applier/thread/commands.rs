@@ -78,7 +78,7 @@ impl<A: Application> Thread<A> {
         if let Some(agenda) = runtime.agenda() {
             self.shared.machine.agenda.send_if_modified(|known| {
                 known.replace(agenda).is_none_or(|former| {
-                    former.next_due != agenda.next_due || former.elapsed.anchor() != agenda.elapsed.anchor()
+                    former.next_due != agenda.next_due || former.elapsed.running_in() != agenda.elapsed.running_in()
                 })
             });
         }

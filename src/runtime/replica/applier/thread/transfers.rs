@@ -216,7 +216,7 @@ impl<A: Application> Thread<A> {
         }
     }
 
-    fn on_restored(&mut self, index: u64) {
+    pub(super) fn on_restored(&mut self, index: u64) {
         invariant!(
             self.senders.is_empty() && self.exports.is_empty(),
             "no transfer or backup may outlive its state, or it would skip the commands up to {index}"

@@ -17,11 +17,17 @@ pub(super) struct Progress {
     pub versions: Arc<Versions>,
     /// The last step, and the time from which it may be repeated.
     last: Option<(Step, Instant)>,
+    /// The length that the journal must reach before a snapshot in the old version is tried again.
+    pub retry_length: u64,
 }
 
 impl Progress {
     pub fn new(participant: Participant) -> Self {
-        Progress { participant, versions: Arc::default(), last: None }
+        Progress { participant, versions: Arc::default(), last: None, retry_length: 0 }
+    }
+
+    pub fn has_reported(&self) -> bool {
+        self.participant.reported.is_some()
     }
 }
 
@@ -94,7 +100,7 @@ impl<A: Application> Thread<A> {
             return Ok(());
         }
         let base = self.machine.journal().filter(|_| self.is_on_trial()).map(|journal| journal.base);
-        let Progress { participant, versions, last } = &self.upgrade;
+        let Progress { participant, versions, last, .. } = &self.upgrade;
         let step =
             participant.next_step(versions, view.roster.version, base, self.shared.driver.is_deployed.load(Relaxed));
         if let Some(step) = step.filter(|step| last.is_none_or(|(last, due)| last != *step || due <= Instant::now())) {
