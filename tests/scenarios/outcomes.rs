@@ -15,6 +15,7 @@ const EXCUSED: [(&str, &[&str]); 7] = [
             "List: Diverged",
             "Revoke: Diverged",
             "SetTokenFloor: Diverged",
+            "Watch: Diverged",
         ],
     ),
     (
@@ -27,6 +28,7 @@ const EXCUSED: [(&str, &[&str]); 7] = [
             "List: Machine",
             "Revoke: Machine",
             "SetTokenFloor: Machine",
+            "Watch: Machine",
         ],
     ),
     ("The queries of a scenario can always be encoded.", &["Read: Invalid", "ReadStale: Invalid"]),

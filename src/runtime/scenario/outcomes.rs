@@ -34,6 +34,7 @@ pub(super) enum Call {
     Remove,
     ForceRemove,
     ConfirmVersion,
+    Watch,
     // Of its locks.
     Campaign,
     TryAcquire,
@@ -93,7 +94,7 @@ pub(super) enum Kind {
 pub(super) const STOPS: [Kind; 5] = [Kind::LostState, Kind::Machine, Kind::Removed, Kind::Diverged, Kind::Node];
 
 /// The other errors that the API page of each call lists.
-const DOCUMENTED: [(Call, &[Kind]); 22] = {
+const DOCUMENTED: [(Call, &[Kind]); 23] = {
     use Kind::*;
     [
         (Call::Propose, &[TooLarge, Invalid, Unavailable, Unknown, OutputLost]),
@@ -111,6 +112,7 @@ const DOCUMENTED: [(Call, &[Kind]); 22] = {
         (Call::Remove, &[Invalid, Unavailable, Unknown]),
         (Call::ForceRemove, &[Invalid, Unavailable, Unknown]),
         (Call::ConfirmVersion, &[Invalid, Unavailable, Unknown]),
+        (Call::Watch, &[Unavailable, EventsGone]),
         (Call::Campaign, &[Invalid]),
         (Call::TryAcquire, &[Invalid, Unavailable, Unknown]),
         (Call::Holder, &[Unavailable]),

@@ -36,6 +36,10 @@ impl<S: OnReplicas> Target<S> {
         let may_change = members.len() >= 3 && service.can_change_members();
         if is_restored && self.cluster.run.one_in(2) {
             self.replace_restored_backup().await;
+        } else if may_change && service.is_orchestrated() && !self.cluster.run.one_in(4) {
+            if self.one_in(2) { self.wipe_learner(members).await } else { self.outlive_machine().await }
+        } else if may_change && self.cluster.run.one_in(5) {
+            self.leave().await;
         } else if may_change && !service.is_orchestrated() && !self.cluster.run.one_in(3) {
             if self.one_in(2) { self.move_member(members).await } else { self.mistype_address(members).await }
         } else if may_change && self.one_in(2) {

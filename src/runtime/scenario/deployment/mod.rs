@@ -3,6 +3,7 @@
 mod backups;
 mod dates;
 mod exercises;
+mod healing;
 mod members;
 mod refusals;
 mod status;
@@ -61,6 +62,8 @@ pub(super) struct Deployment {
     log_bytes: Option<u64>,
     /// Whether the options say `replace_if_wiped`, where that is possible.
     replaces_wiped: bool,
+    /// The number of voters that the options declare, from the next start on.
+    declared_voters: Mutex<Option<usize>>,
     pub origin: Origin,
     /// The highest index that each member has acknowledged.
     acknowledged: Mutex<BTreeMap<usize, u64>>,
@@ -87,6 +90,7 @@ impl Deployment {
             founders,
             log_bytes: (!run.world.tuning.is_production()).then_some(log_bytes),
             replaces_wiped: run.one_in(3),
+            declared_voters: Mutex::default(),
             origin: Origin::Empty,
             acknowledged: Mutex::default(),
             backups: Mutex::default(),
@@ -99,6 +103,7 @@ impl Deployment {
     pub fn with(&self, founders: usize, origin: Origin) -> Self {
         Deployment {
             founders,
+            declared_voters: Mutex::default(),
             origin,
             acknowledged: Mutex::default(),
             backups: Mutex::default(),
@@ -132,6 +137,9 @@ impl<S: OnReplicas> Cluster<S> {
         }
         if deployment.is_orchestrated() {
             options = options.replace_if_wiped();
+        }
+        if let Some(voters) = *lock(&deployment.declared_voters) {
+            options = options.replace_unreachable(voters, healing::SILENCE);
         }
         if self.member(id, |member| member.lists_everyone) && id < deployment.founders {
             // A recovery is refused with several addresses, and has long been made.

@@ -112,6 +112,23 @@ impl<S: OnReplicas> Cluster<S> {
         self.refused(id, handle, Call::Remove, of_change, replica.remove(other)).await;
     }
 
+    /// Counts an error, and checks it unless the caller knows that it has a cause.
+    pub fn judge_unless(
+        &self,
+        id: usize,
+        handle: &S::Handle,
+        call: Call,
+        began: Instant,
+        error: &Error,
+        has_cause: bool,
+    ) {
+        if has_cause {
+            self.run.count_failure(call, Kind::of(error), error);
+        } else {
+            self.judge(id, handle, call, began, error);
+        }
+    }
+
     fn judge(&self, id: usize, handle: &S::Handle, call: Call, began: Instant, error: &Error) {
         self.run.count_failure(call, Kind::of(error), error);
         if !self.explains(id, handle, call, began, error) {

@@ -1,6 +1,6 @@
 //! The workload and the oracle of locks: a lock has one holder at a time, who learns first, and its tokens grow.
 
-use super::data::Verdict;
+use super::data::{Command, Verdict};
 use super::{Handle, Holders};
 use crate::runtime::env::lock;
 use crate::runtime::lock::{LeaseGuard, LeaseInfo, LeaseState};
@@ -81,7 +81,9 @@ impl Cluster<Holders> {
         let run = &self.run;
         let name = NAMES[run.world.below(4).saturating_sub(1)];
         let lease = Duration::from_secs([1, 3, 3, 6][run.world.below(4)]);
-        let holder = match run.world.below(11) {
+        let holder = match run.world.below(if locks.data.is_some() { 16 } else { 12 }) {
+            11 => return self.run_job(id, &locks, lease).await,
+            12.. => return self.use_leases(id, &locks).await,
             0 => return self.read_holder(id, &locks, name).await,
             1 => return self.await_next_holder(id, &locks, name).await,
             2 | 3 => return self.list_and_revoke(id, &locks, name).await,
@@ -146,7 +148,7 @@ impl Cluster<Holders> {
         Ok(())
     }
 
-    async fn set_floor(&self, id: usize, locks: &Handle) -> Option<()> {
+    pub(super) async fn set_floor(&self, id: usize, locks: &Handle) -> Option<()> {
         if self.service.needs_floor.load(Relaxed) {
             self.judged(id, locks, Call::SetTokenFloor, locks.set_token_floor(self.service.floor)).await.ok()?;
             self.service.needs_floor.store(false, Relaxed);
@@ -207,12 +209,13 @@ impl Cluster<Holders> {
         let token = holder.token();
         let has_successor = lock(&self.service.tenures).get(name).is_some_and(|last| last.token > token);
         let is_stale = has_successor || self.revocation(token).is_some_and(|it| it.is_acknowledged);
-        let Ok(Ok(verdict)) = timeout(self.run.deadline(), data.propose((name.into(), token))).await else { return };
+        let write = data.propose(Command::Write(name.into(), token));
+        let Ok(Ok(verdict)) = timeout(self.run.deadline(), write).await else { return };
         let is_current = holder.is_held() && self.revocation(token).is_none();
         let is_right = match verdict {
             Verdict::Accepted => !is_stale,
             Verdict::Rejected => !is_current,
-            Verdict::OutOfOrder => false,
+            Verdict::OutOfOrder | Verdict::Elapsed(_) => false,
         };
         if !is_right {
             self.run.fail(format!("the machine misjudges a token: {token} of {name:?} is {verdict:?}"));

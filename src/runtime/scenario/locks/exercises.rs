@@ -31,7 +31,10 @@ impl Target<Holders> {
         let others = Vec::from_iter(members.iter().copied().filter(|id| *id != self.id));
         // With tiny limits, a few operations fill the backlog of a machine.
         let may_be_busy = self.cluster.service.has_data && self.cluster.run.world.tuning.is_production();
-        match self.random.below(14) {
+        let has_timers = self.cluster.service.has_data;
+        match self.random.below(if has_timers { 20 } else { 14 }) {
+            14..17 if members.len() >= 2 => self.stop_the_clock(&members).await,
+            14.. => self.await_timer().await,
             _ if may_be_busy && self.one_in(2) => self.outlast_busy_machines(&name).await,
             0..4 if members.len() >= 3 => self.lose_holder(&name, &others).await,
             4 if members.len() >= 3 => self.outlive_restarts(&name, &members).await,

@@ -1,5 +1,6 @@
 //! The calls that must be refused: wrong ones, and those on a replica that has stopped.
 
+use super::data::Event;
 use super::{Handle, Holders};
 use crate::runtime::scenario::cluster::Cluster;
 use crate::runtime::scenario::outcomes::{Call, Kind};
@@ -25,5 +26,8 @@ impl Cluster<Holders> {
         self.refused(id, locks, Call::List, reason, locks.list()).await;
         self.refused(id, locks, Call::Revoke, reason, locks.revoke(name, 1)).await;
         self.refused(id, locks, Call::SetTokenFloor, reason, locks.set_token_floor(1)).await;
+        if let Some(data) = &locks.data {
+            self.refused(id, locks, Call::Watch, reason, data.watch::<Event>(u64::MAX)).await;
+        }
     }
 }

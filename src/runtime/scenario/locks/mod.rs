@@ -3,6 +3,8 @@
 mod clients;
 mod data;
 mod exercises;
+mod jobs;
+mod leases;
 mod misuse;
 
 use super::cluster::Cluster;
@@ -17,7 +19,8 @@ use crate::runtime::lock::Locks;
 use crate::runtime::node::Config;
 use crate::runtime::replica::{self, Engine, Error, Replica, Replicated};
 use clients::{Revocation, Tenure};
-use data::Writes;
+use data::Data;
+use jobs::Job;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Deref;
@@ -30,6 +33,10 @@ pub(super) struct Holders {
     deployment: Deployment,
     /// Whether the locks are on the log of a state machine.
     has_data: bool,
+    /// `None` if the replicas keep all events of a run.
+    event_bytes: Option<u64>,
+    leases: Mutex<leases::Oracle>,
+    job: Mutex<Job>,
     /// The token that all of this cluster's must exceed.
     floor: u64,
     /// Whether the floor must still be set, before any lock is taken.
@@ -47,7 +54,7 @@ pub(super) struct Holders {
 #[derive(Clone)]
 pub(super) struct Handle {
     locks: Locks,
-    data: Option<Replicated<Writes>>,
+    data: Option<Replicated<Data>>,
 }
 
 impl Deref for Handle {
@@ -61,13 +68,17 @@ impl Deref for Handle {
 impl Holders {
     pub fn new(run: &Run) -> Self {
         let founders = [2, 3, 3, 3, 3, 5][run.world.below(6)];
-        Self::of(Deployment::new(run, founders), run.one_in(2))
+        let holders = Self::of(Deployment::new(run, founders), !run.one_in(3));
+        Holders { event_bytes: run.one_in(3).then_some(1 << 10), ..holders }
     }
 
     fn of(deployment: Deployment, has_data: bool) -> Self {
         Holders {
             deployment,
             has_data,
+            event_bytes: None,
+            leases: Mutex::default(),
+            job: Mutex::default(),
             floor: 0,
             needs_floor: false.into(),
             backups_with_token: Mutex::default(),
@@ -146,8 +157,16 @@ impl Service for Holders {
             Origin::Backup(file) => lock(&service.backups_with_token).contains(file),
             Origin::Survivor(_) => successor.index > 0,
         };
+        // Only a restore or a recovery sets its indices apart, and only from those of a cluster that has not jumped.
+        let is_told_apart = matches!(service.deployment.origin, Origin::Empty)
+            && !matches!(successor.deployment.origin, Origin::Empty)
+            && successor.source == cluster.number;
+        let cursor = lock(&service.leases).cursor.clone().filter(|_| is_told_apart);
+        let floor = service.floor.max(lock(&service.job).token);
         Some(Holders {
-            floor: lock(&service.tenures).values().map(|tenure| tenure.token).fold(service.floor, u64::max),
+            event_bytes: service.event_bytes,
+            leases: leases::Oracle::inheriting(cursor).into(),
+            floor: lock(&service.tenures).values().map(|tenure| tenure.token).fold(floor, u64::max),
             needs_floor: (!has_token).into(),
             seen: successor.index.into(),
             ..Self::of(successor.deployment, service.has_data)
@@ -160,9 +179,12 @@ impl Service for Holders {
         config: Config,
         mistake: Option<Mistake>,
     ) -> Result<Handle, Exit> {
-        let options = cluster.options(id, config, mistake.as_ref());
+        let mut options = cluster.options(id, config, mistake.as_ref());
+        if let Some(bytes) = cluster.service.event_bytes {
+            options = options.event_bytes(bytes);
+        }
         if cluster.service.has_data {
-            let data = cluster.counted(Call::Open, Replicated::open(Writes::default(), options).await)?;
+            let data = cluster.counted(Call::Open, Replicated::open(Data::default(), options).await)?;
             Ok(Handle { locks: data.locks(), data: Some(data) })
         } else {
             Ok(Handle { locks: cluster.counted(Call::Open, Locks::open(options).await)?, data: None })
@@ -227,12 +249,13 @@ impl Service for Holders {
         cluster.check_members(members)
     }
 
-    /// Every lock that clients have used becomes free.
+    /// Every lock that clients have used becomes free, and every lease expires.
     async fn verify(cluster: &Cluster<Self>, members: &[(usize, Handle)]) -> Result<(), String> {
         for (id, locks) in members {
             for name in clients::NAMES {
                 cluster.take_and_release(*id, locks, name, Duration::from_secs(20)).await?;
             }
+            cluster.verify_leases(*id, locks).await?;
         }
         Ok(())
     }
