@@ -347,7 +347,7 @@ impl<S: Service> Cluster<S> {
             if !self.member(id, |member| member.is_added || member.is_change_postponed) && self.change(id, true).await {
                 self.member(id, |member| member.is_added = true);
             }
-            if !self.member(id, |member| member.is_wanted) && self.change(id, false).await {
+            if !self.member(id, |member| member.is_wanted || member.is_removed) && self.change(id, false).await {
                 self.member(id, |member| member.is_removed = true);
             }
         }

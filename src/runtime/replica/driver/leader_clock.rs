@@ -4,7 +4,7 @@
 //! that the command sets does not fire early.
 
 use super::Driver;
-use crate::runtime::env::{Clock, lock};
+use crate::runtime::env::{Clock, Tunable, lock};
 use crate::runtime::replica::log::clock_note::{Asked, ClockNote};
 use crate::runtime::replica::log::engine::ELECTION_TIMEOUT;
 use crate::runtime::replica::values::reading::Reading;
@@ -16,7 +16,11 @@ use tokio::time::Instant;
 const VALIDITY: Duration = Duration::from_secs(3);
 
 /// The time for which commands wait for a reading. Without one they lose some time, but are still correct.
-const GRACE: Duration = Duration::from_millis(500);
+const GRACE: Tunable<Duration> = Tunable::new(
+    "leader clock grace",
+    Duration::from_millis(500),
+    Duration::from_millis(0)..=Duration::from_millis(500),
+);
 
 pub(super) struct LeaderClock {
     clock: Clock,
@@ -77,7 +81,8 @@ impl Driver {
             return Measurement::Ready(None);
         }
         let reading = self.shared.reading_as_leader().or_else(|| self.estimate_leader_clock());
-        if reading.is_none() && self.leader_clock.missing_since.get_or_insert_with(Instant::now).elapsed() < GRACE {
+        if reading.is_none() && self.leader_clock.missing_since.get_or_insert_with(Instant::now).elapsed() < GRACE.get()
+        {
             return Measurement::Awaited;
         }
         Measurement::Ready(reading)

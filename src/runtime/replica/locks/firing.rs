@@ -3,6 +3,7 @@
 
 use super::carrier::Carrier;
 use super::monitor::TICK;
+use crate::runtime::env::Tunable;
 use crate::runtime::replica::machine::timers::Agenda;
 use crate::runtime::replica::values::envelope::Request;
 use crate::runtime::replica::values::reading::Reading;
@@ -18,7 +19,7 @@ const MAX_INTERVAL: u64 = 60_000;
 const WAIT_PER_RECORD: u64 = 4;
 
 /// The largest number of timers that are fired together.
-const MAX_BURST: usize = 1024;
+const MAX_BURST: Tunable<usize> = Tunable::new("timers fired together", 1024, 1..=16);
 
 #[derive(Debug, PartialEq)]
 enum Step {
@@ -52,7 +53,7 @@ pub(super) async fn run(carrier: &Carrier) {
             Step::Fire(reading) => {
                 let result = carrier.repeat(Request::Fire(reading), burst).await;
                 // Only the machine knows how many timers are due. Doubling wastes at most as many entries as it uses.
-                burst = (2 * burst).min(MAX_BURST);
+                burst = (2 * burst).min(MAX_BURST.get());
                 result
             }
             Step::Record(reading, seen) => carrier.repeat(Request::Elapse(reading, seen), 1).await,

@@ -130,23 +130,18 @@ impl Cluster<Holders> {
             Ok(())
         };
         let Err(error) = followed.await else { return Ok(copy) };
-        if let Error::EventsGone = error {
+        let has_cause = match error {
             // Before the first event, a snapshot does not show that none is missing.
-            let may_be_gone = is_inherited || self.service.event_bytes.is_some() || copy.events == 0;
-            self.judge_unless(id, handle, Call::Watch, began, &error, may_be_gone);
+            Error::EventsGone => is_inherited || self.service.event_bytes.is_some() || copy.events == 0,
+            // The replica may have been without a leader since before the call.
+            Error::Unavailable(_) => !self.is_calm(),
+            _ => false,
+        };
+        self.judge_unless(id, handle, Call::Watch, began, &error, has_cause);
+        if let Error::EventsGone = error {
             let mut oracle = lock(oracle);
             oracle.cursor = None;
             oracle.is_inherited = false;
-        } else {
-            // The replica may have been without a leader since before the call.
-            self.judge_unless(
-                id,
-                handle,
-                Call::Watch,
-                began,
-                &error,
-                matches!(error, Error::Unavailable(_)) && !self.is_calm(),
-            );
         }
         Err(error)
     }

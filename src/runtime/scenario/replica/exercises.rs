@@ -106,6 +106,10 @@ impl Target<Replicas> {
                 Ok(_) => cluster.run.fail(format!("a call succeeded without a majority: on {}", cluster.name(id))),
                 Err(_) => cluster.run.fail(format!("a call outlasts its timeout: on {}", cluster.name(id))),
             }
+            if cluster.service.can_change_members() && replica.leader().is_none() {
+                let transfer = replica.transfer_leadership(replica.id());
+                cluster.refused(id, &replica, Call::TransferLeadership, Kind::Unavailable, transfer).await;
+            }
         };
         self.impair(Impairment::Isolated, "until its calls have failed".into(), calls).await;
     }
