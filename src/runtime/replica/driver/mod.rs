@@ -180,7 +180,11 @@ impl Driver {
         let stopped = self.node.shutdown().await.map_err(Error::from);
         // The machine gets the last committed commands before it is closed, so that their calls are answered.
         self.drain();
-        let closed = self.applier.close().await;
+        let closed = match self.applier.close().await {
+            // The machine was waiting for a peer's state, and has only noticed the stop.
+            Err(Error::Node(node::Error::ShutDown)) => Ok(()),
+            closed => closed,
+        };
         let reason = match reason {
             Error::Node(node::Error::ShutDown) | Error::Removed => stopped.and(closed).err().unwrap_or(reason),
             reason => reason,
