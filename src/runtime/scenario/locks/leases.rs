@@ -19,6 +19,9 @@ const EXTRAPOLATION: Duration = Duration::from_secs(3);
 /// The time within which a healthy cluster commits a timer that is due, and a watcher gets its event.
 const PUNCTUALITY: Duration = Duration::from_millis(1500);
 
+/// The indices of a restored cluster are above this one, and those of a short run without a restore are below.
+const FIRST_RESTORED_INDEX: u64 = 1 << 32;
+
 const OUTAGE: Duration = Duration::from_secs(40);
 
 /// The part of an outage that may count, until the leader has noticed it.
@@ -124,7 +127,8 @@ impl Cluster<Holders> {
                 }
                 index = next;
                 oracle.cursor = Some((index, copy.clone()));
-                oracle.is_inherited = false;
+                // A replica that has yet to read its log serves the backup's events, which are right.
+                oracle.is_inherited &= index < FIRST_RESTORED_INDEX;
                 self.run.count_success(Call::Watch);
             }
             Ok(())

@@ -52,9 +52,10 @@ impl Ledger {
         let kept = BTreeMap::from_iter(self.log.range(..=index).map(|(index, (number, _))| (*number, *index)));
         commands.retain(|number, command| {
             command.after = 0;
-            command.may_be_inherited = may_have_more && (command.index.is_some() || command.may_be_inherited);
+            // A key that a survivor has brought is also in the backups of its cluster.
+            command.may_be_inherited |= may_have_more && command.index.is_some();
             command.index = kept.get(number).copied();
-            may_have_more || command.index.is_some()
+            may_have_more || command.index.is_some() || command.may_be_inherited
         });
         // The new cluster may convert the last state at another index than the old one did.
         let states = self.states.range(..=(index, (0, None))).map(|(key, state)| (*key, *state)).collect();
