@@ -3,8 +3,9 @@
 use crate::quorum::ProcessSet;
 use crate::runtime::env::{Milestone, Redundancy, Tunable};
 use crate::runtime::replica::shared::{Senders, Shared};
+use crate::runtime::replica::versions::origin::adopted_origin;
 use crate::runtime::replica::versions::probe::Peers;
-use crate::runtime::replica::versions::program::{FOUNDING_VERSION, ORIGIN, PROGRAM, Program, adopted_origin};
+use crate::runtime::replica::versions::program::{FOUNDING_VERSION, ORIGIN, PROGRAM, Program};
 use stateright::actor::Id;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;

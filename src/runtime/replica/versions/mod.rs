@@ -5,5 +5,6 @@
 //! - **Invariant:** a command enters the log only if a quorum can decode it.
 
 pub mod activation;
+pub mod origin;
 pub mod probe;
 pub mod program;

@@ -277,24 +277,6 @@ pub(crate) fn convert(version: u32) -> String {
     )
 }
 
-/// Returns the cluster's origin for a replica whose newer or older program encodes the initial state differently.
-///
-/// A replica may take the origin of a peer in two cases. Either the peer runs the same program, and so vouches that the
-/// initial state is the same. Or the replica runs another version, and will not use its own initial state at all.
-pub(crate) fn adopted_origin(members: &Members, own: &Program, peers: &BTreeMap<usize, Program>) -> Option<u32> {
-    if members.get(ORIGIN) != Some(own.initial) {
-        return None;
-    }
-    let origins = members.of_peers::<u32>(ORIGIN);
-    let awaits_state = members.get(AWAITS_STATE) == Some(true);
-    let joiners = members.of_peers::<bool>(AWAITS_STATE);
-    let may_adopt = |(id, peer): &(&usize, &Program)| {
-        let knows_origin = joiners.get(id) != Some(&true);
-        peer.initial == own.initial || awaits_state && knows_origin && peer.version() != own.version()
-    };
-    peers.iter().filter(may_adopt).filter_map(|(id, _)| origins.get(id).copied()).find(|origin| *origin != own.initial)
-}
-
 /// The replica's part in the exchanges between hosts.
 #[derive(Debug)]
 pub(crate) struct Exchanges;
