@@ -128,3 +128,27 @@ async fn with_tls_a_join_needs_a_certificate_for_every_id() {
     let new = cluster.open(options(1, 64).join_through(["new-0:1"])).await.unwrap();
     assert_eq!((new.id(), new.propose(push(1)).await.unwrap()), (1, vec![1]));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_mistyped_address_that_a_joiner_has_copied_is_corrected() {
+    bounded(async {
+        let mut cluster = Cluster::simulated(Engine::Raft).started().await;
+        let mut mistyped = cluster.config(2);
+        mistyped.addresses[0] = "mistyped:1".into();
+        cluster.stop(2).await;
+        let contact = cluster.open(Options::from_config(cluster.path(2), mistyped)).await.unwrap();
+        let first = cluster.open(joining(&cluster, 3, 2)).await.unwrap();
+        until_voters(&first, &[0, 1, 2, 3]).await;
+        assert_eq!(first.members()[0].address, "mistyped:1");
+        first.shutdown().await.unwrap();
+        contact.shutdown().await.unwrap();
+
+        let corrected = cluster.open(joining(&cluster, 3, 0)).await.unwrap();
+        until_some(|| (corrected.members()[0].address == cluster.addresses[0]).then_some(())).await;
+        corrected.shutdown().await.unwrap();
+        let again = cluster.open(joining(&cluster, 3, 1)).await.unwrap();
+        again.ready().await.unwrap();
+        assert_eq!(again.members()[0].address, cluster.addresses[0]);
+    })
+    .await
+}

@@ -176,6 +176,20 @@ impl Members {
         }
     }
 
+    /// Gives a founder the address that it has announced, unless the log has one for it or another member has this one.
+    pub(in crate::runtime) fn correct_founder(&self, id: usize, address: String) {
+        let mut record = self.record();
+        let is_original = id < record.founders && record.changes.of(id).is_none() && record.generation_of(id) == 0;
+        if !is_original || record.addresses().contains(&address) {
+            return;
+        }
+        let Some(known) = record.configured.get_mut(id) else { return };
+        *known = address;
+        record.edited.remove(&id);
+        drop(record);
+        self.notify();
+    }
+
     /// Returns `true` if the node may have taken steps.
     pub(in crate::runtime) fn is_admitted(&self) -> bool {
         self.live().is_admitted

@@ -148,7 +148,9 @@ impl Record {
     /// Returns the address of each node with these changes; a removed node's is empty.
     pub fn addresses_with(&self, changes: &Changes) -> Vec<String> {
         let mut addresses = changes.applied_to(&self.configured);
-        for (&id, edited) in self.edited.iter().filter(|(id, _)| !changes.removes(**id)) {
+        // An entry of the configuration describes the first holder of its ID, and a later one runs elsewhere.
+        let applies = |id: usize| !changes.removes(id) && self.generation_of(id) == 0;
+        for (&id, edited) in self.edited.iter().filter(|(id, _)| applies(**id)) {
             addresses.resize(addresses.len().max(id + 1), String::new());
             addresses[id].clone_from(edited);
         }

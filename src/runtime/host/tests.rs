@@ -56,6 +56,25 @@ fn the_configuration_changes_addresses_but_not_membership() {
 }
 
 #[test]
+fn an_edit_of_a_founders_address_does_not_move_the_next_holder_of_its_id() {
+    let (directory, members) = three();
+    members.learn_generation(2, 2);
+    members.learn(&changes(2, &[(2, 9)]));
+    members.save().unwrap();
+    assert_eq!(open(directory.path(), &[4, 2, 5]).unwrap().list().1, addresses(&[4, 2, 9]));
+}
+
+#[test]
+fn only_an_unchanged_founder_is_corrected_and_never_to_the_address_of_another() {
+    let (_directory, members) = three();
+    members.learn(&changes(1, &[(2, 8), (3, 9)]));
+    for (id, address) in [(0, "a:5"), (0, "a:8"), (2, "a:6"), (3, "a:7")] {
+        members.correct_founder(id, address.into());
+    }
+    assert_eq!(members.list().1, addresses(&[5, 2, 8, 9]));
+}
+
+#[test]
 fn peer_storage_ids_survive_a_restart() {
     let directory = tempfile::tempdir().unwrap();
     let (open, peer) = (|| open(directory.path(), &[1, 2]).unwrap(), Id::from(0));

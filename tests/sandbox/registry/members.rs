@@ -152,3 +152,32 @@ async fn an_impossible_declaration_is_refused() {
         assert_matches!(opened, Err(Error::Invalid(why)) if why.contains(reason));
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_list_of_founders_may_later_name_the_current_members_in_any_order() {
+    let (site, apps) = Site::found(|options| options).await;
+    let fourth = site.restart(3).await;
+    ready(&fourth).await;
+    apps[1].leave().await.unwrap();
+    shut_down(&[apps[0].clone(), apps[2].clone(), fourth]).await;
+    for list in [[0, 2, 3], [3, 0, 2]] {
+        let apps = [site.start(0, &list).await, site.start(2, &list).await, site.start(3, &list).await];
+        for app in &apps {
+            assert_eq!(members(&site, app).await, [(0, true), (2, true), (3, true)]);
+        }
+        shut_down(&apps).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_founder_refuses_a_restore_into_its_directory() {
+    let (site, apps) = Site::found(|options| options).await;
+    let directory = tempfile::tempdir().unwrap();
+    let backup = directory.path().join("backup");
+    apps[0].backup(&backup).await.unwrap();
+    apps[0].shutdown().await.unwrap();
+    for list in [[0, 1, 2], [2, 1, 0]] {
+        let opened = site.open(0, Leases::default(), site.options(0, &list).restore(&backup)).await;
+        assert_matches!(opened.map(drop), Err(Error::Invalid(reason)) if reason.contains("another cluster's data"));
+    }
+}

@@ -149,6 +149,7 @@ async fn start_tasks<A: Application>(machine: A, given: Options) -> Result<(Arc<
             tokio::select! {
                 biased;
                 _ = watched.stopped() => {}
+                () = join::correct_addresses(&given, &watched.members) => {}
                 Some(error) = join::watch(&given, &watched) => drop(sender.send(Input::Stop(error))),
             }
         });
@@ -202,6 +203,7 @@ async fn start_on<E: Consensus, A: Application>(
     let Some(origin) = members.get(ORIGIN) else {
         return Err(Error::store(format!("{RECORD} in {} is not a replica's", options.directory.display())));
     };
+    join::announce_address(options, &members);
     let counters = Transport::<Wire<E::Wire>>::counters(&tcp);
     let mut settings = options.settings(machine.declared(), &members, &program);
     // During a trial, the old program may still write postcard: a command that is too large with its names.

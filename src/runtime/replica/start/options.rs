@@ -48,6 +48,8 @@ pub struct Options {
     /// The members through which the replica joins, if the cluster assigns its ID.
     pub(crate) contacts: Option<Vec<String>>,
     pub(crate) replaces_lost: bool,
+    /// Whether a position among the addresses is an ID only until the founding. Later they may list any members.
+    pub(crate) lists_any_members: bool,
     pub(super) healing: Option<Declaration>,
     /// Whether the cluster has just assigned the ID.
     pub(crate) discards_unused: bool,
@@ -73,7 +75,7 @@ impl Options {
     ///
     /// A process whose address is among the `founders` is one of them, and any other [joins](Self::join_through)
     /// through them. Each is [replaced](Self::replace_if_wiped) if it loses its directory. One founder is enough, and
-    /// the list may later name the current members instead.
+    /// the list may later name the current members instead, in any order.
     pub fn deployed(
         directory: impl Into<PathBuf>,
         address: &str,
@@ -84,7 +86,7 @@ impl Options {
             Some(id) => Self::new(directory, id, founders),
             None => Self::new(directory, 0, [address]).join_through(founders),
         };
-        options.replace_if_wiped()
+        Options { lists_any_members: true, ..options.replace_if_wiped() }
     }
 
     /// Creates the settings from a node configuration, which also provides the cluster name, the TLS certificates and
@@ -105,6 +107,7 @@ impl Options {
             seed: None,
             contacts: None,
             replaces_lost: false,
+            lists_any_members: false,
             healing: None,
             discards_unused: false,
             succession: None,

@@ -31,15 +31,19 @@ pub(crate) async fn resolve(options: &Options, tcp: &mut Tcp, check: Check<'_>) 
     let mut addresses = stored.configured();
     // Storage that was never admitted is empty, and may be discarded.
     let is_discardable = options.replaces_lost && !stored.is_admitted();
+    let is_founder = options.contacts.is_none() && stored.id() == options.config.id && stored.generation() == 0;
+    let lists_ids = !options.lists_any_members || !stored.is_admitted();
     if is_discardable && (stored.was_refused() || is_superseded(options, &stored).await) {
         join(options, Some(stored.id()), check).await
-    } else if options.contacts.is_none() && stored.id() == options.config.id && stored.generation() == 0 {
+    } else if is_founder && lists_ids {
         Ok(options.clone())
     } else if let Some(own) = addresses.get_mut(stored.id())
         && (own == options.address() || may_have_moved(options, stored.id()).await)
     {
         *own = options.address().into();
-        Ok(assigned(options, stored.id(), stored.founders(), addresses))
+        // A founder must still refuse a restore into a directory that has data.
+        let seed = options.seed.clone().filter(|_| options.lists_any_members && stored.is_founder());
+        Ok(Options { seed, ..assigned(options, stored.id(), stored.founders(), addresses) })
     } else {
         let (path, id, address) = (options.directory.display(), stored.id(), options.address());
         let remedy =

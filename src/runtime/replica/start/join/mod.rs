@@ -5,10 +5,12 @@
 //!
 //! IDs that were never used come first. After those, the member picks the ID that was removed longest ago.
 
+mod addresses;
 mod check;
 mod client;
 mod server;
 
+pub(crate) use addresses::{announce_address, correct_addresses};
 pub(crate) use check::Description;
 pub(crate) use client::{resolve, watch};
 pub(crate) use server::Server;
