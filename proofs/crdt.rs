@@ -37,6 +37,7 @@ fn merge_is_a_join<T: Mergeable>(
     assert!(merge(a, b) == merge(b, a), "merge is not commutative");
     assert!(merge(&merge(a, b), c) == merge(a, &merge(b, c)), "merge is not associative");
     assert!(merge(&merge(a, b), c) == applied, "states and updates give different values");
+    kani::cover!(merge(a, b) != *a && merge(a, b) != *b, "two replicas have concurrent updates");
 }
 
 fn any_put(letter: char) -> Put<bool, char> {
@@ -115,6 +116,7 @@ fn there_is_room(between: fn(Option<&Position>, Option<&Position>, Dot, u64, u64
         "it is not between"
     );
     assert!((1..BASE).contains(&new.last.digit), "it leaves no room for others");
+    kani::cover!(!new.stem.is_empty(), "the new position needs more than one step");
 }
 
 #[cfg(not(kani))]
@@ -136,6 +138,7 @@ fn both_orders_agree(transform: fn(Operation, Operation) -> Operation) {
         text
     };
     assert!(after(one, other) == after(other, one), "the texts differ");
+    kani::cover!(transform(one, other) != one, "an operation is transformed");
 }
 
 #[kani::proof]

@@ -49,6 +49,7 @@ fn each_is_taken_once_and_none_is_left_out<S: Default>(insert: Change<S>) {
         let before_the_gap = has_come.iter().take_while(|has_come| **has_come).count() as u64;
         assert_eq!(taken, before_the_gap, "a value waits for nothing");
     }
+    kani::cover!(taken == VALUES as u64, "all values are taken");
 }
 
 /// After skipping to a bound, the buffer yields the consecutive values from the bound on, and none below it.
@@ -70,6 +71,7 @@ fn what_is_passed_over_is_not_waited_for<S: Default>(insert: Change<S>, skip_to:
     });
     let to_take = has_come[first as usize..].iter().take_while(|has_come| **has_come).count() as u64;
     assert_eq!(next - first, to_take, "a value waits for one that was passed over");
+    kani::cover!(to_take > 1, "skipping releases several values");
 }
 
 #[cfg(not(kani))]

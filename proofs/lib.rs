@@ -41,7 +41,8 @@
 //! 1. Write the law with the function under test as a parameter: `fn two_majorities_meet(majority: fn(usize) ->
 //!    usize)`. Take the inputs from [`choices`], or from `kani::any()` where the type is small; `assume` what the law
 //!    presupposes; assert the law *in other words* than the body of the function, with a message that says what went
-//!    wrong.
+//!    wrong. End the law with `kani::cover!(CONDITION, "…")`, outside any branch, for the case that makes it hard. The
+//!    substitute fails a harness that has no cover, or that never satisfies one.
 //! 2. Apply it to the real function in a harness:
 //!    `#[kani::proof] #[kani::unwind(N)] fn two_majorities_of_one_system_meet() { two_majorities_meet(majority) }`.
 //!    `N` is one more than the longest loop's iteration count, and `==` on slices of integers is a loop over their

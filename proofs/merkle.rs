@@ -25,6 +25,7 @@ fn exactly_the_differing_keys(exchange: fn(&Tree, &Tree, Span) -> Vec<usize>) {
     let mut found = exchange(&ours, &theirs, span);
     found.sort();
     assert!(found == Vec::from_iter((0..2).filter(differs)), "the exchange finds other keys than those that differ");
+    kani::cover!(found.len() == 2, "both keys differ");
 }
 
 fn exchange(ours: &Tree, theirs: &Tree, span: Span) -> Vec<usize> {

@@ -46,6 +46,7 @@ fn reads_meet_writes(system: &impl Quorums) {
     let written = any_such(|| any_set("written", universe), |answered| system.is_write_quorum(*answered));
     let members = ProcessSet::all(system.processes());
     assert!(!read.intersection(written).intersection(members).is_empty(), "a read may miss a write");
+    kani::cover!(read.intersection(written).len() == 1, "a read and a write share just one process");
 }
 
 /// Monotonicity: a superset of a quorum is a quorum.
@@ -56,6 +57,7 @@ fn answers_only_help(system: &impl Quorums) {
     let more = fewer.union(ProcessSet::from_bits(1 << another));
     assert!(!system.is_read_quorum(fewer) || system.is_read_quorum(more), "an answer spoilt a read quorum");
     assert!(!system.is_write_quorum(fewer) || system.is_write_quorum(more), "an answer spoilt a write quorum");
+    kani::cover!(!system.is_write_quorum(fewer) && system.is_write_quorum(more), "an answer completes a quorum");
 }
 
 /// A process outside the system has no vote in it.
@@ -64,6 +66,7 @@ fn strangers_do_not_count(system: &impl Quorums) {
     let members = answered.intersection(ProcessSet::all(system.processes()));
     assert_eq!(system.is_read_quorum(answered), system.is_read_quorum(members), "a stranger voted");
     assert_eq!(system.is_write_quorum(answered), system.is_write_quorum(members), "a stranger voted");
+    kani::cover!(answered != members && !system.is_write_quorum(members), "a stranger answers before a quorum has");
 }
 
 /// The set of all members is a read quorum and a write quorum.
@@ -71,6 +74,7 @@ fn all_together_are_a_quorum(system: &impl Quorums) {
     let members = ProcessSet::all(system.processes());
     assert!(system.is_read_quorum(members), "all together cannot read");
     assert!(system.is_write_quorum(members), "all together cannot write");
+    kani::cover!(members.len() > 2, "the system has several processes");
 }
 
 /// Harnesses for the laws of every quorum system, for any system that an expression chooses.
@@ -155,6 +159,7 @@ fn two_majorities_meet(majority: fn(usize) -> usize) {
     let one = any_set_of("one", processes, majority(processes));
     let other = any_set_of("other", processes, majority(processes));
     assert!(!one.intersection(other).is_empty(), "two majorities do not meet");
+    kani::cover!(processes > 2 && one.intersection(other).len() == 1, "two majorities share just one process");
 }
 
 /// If fewer than half of the processes do not respond, the others form a majority.
@@ -163,6 +168,7 @@ fn a_minority_may_be_silent(majority: fn(usize) -> usize) {
     let silent = any_such(|| any_set("silent", processes), |silent| silent.len() < processes - silent.len());
     let rest = ProcessSet::all(processes).difference(silent);
     assert!(rest.len() >= majority(processes), "a minority keeps the others from a majority");
+    kani::cover!(!silent.is_empty() && rest.len() == majority(processes), "just a majority answers");
 }
 
 /// A majority outnumbers the remaining processes, and is the smallest set that does.
@@ -172,6 +178,7 @@ fn a_majority_just_outnumbers_the_rest(majority: fn(usize) -> usize) {
     assert!(members <= processes, "there are not as many processes as a majority has");
     assert!(members > processes - members, "a majority does not outnumber the rest");
     assert!(members - 1 <= processes - (members - 1), "a smaller set is a majority already");
+    kani::cover!(processes == ProcessSet::LIMIT, "the system has the most processes");
 }
 
 #[kani::proof]
@@ -201,6 +208,7 @@ fn sets_that_reach_the_thresholds_meet(meet: fn(usize, usize, usize) -> bool) {
     let read = any_set_of("read", processes, read);
     let written = any_set_of("written", processes, write);
     assert!(!read.intersection(written).is_empty(), "a read may miss a write");
+    kani::cover!(read != written && read.intersection(written).len() == 1, "the sets share just one process");
 }
 
 /// If `meet` rejects the thresholds, the first `read` and the last `write` processes are disjoint.
@@ -210,6 +218,7 @@ fn thresholds_are_refused_for_a_reason(meet: fn(usize, usize, usize) -> bool) {
     let first = ProcessSet::all(read);
     let last = ProcessSet::all(processes).difference(ProcessSet::all(processes - write));
     assert!(first.intersection(last).is_empty(), "thresholds were refused that always meet");
+    kani::cover!(read > 0 && write > 0 && read + write == processes, "the thresholds are short by one");
 }
 
 /// Returns any number of processes, and read and write thresholds that do not exceed it.
@@ -257,6 +266,7 @@ fn a_disjoint_pair_is_found_where_there_is_one(
             assert!(!read.intersection(write).is_empty(), "a read may miss a write");
         }
     }
+    kani::cover!(reads[0] != reads[1] && disjoint_pair(&reads, &writes).is_none(), "different quorums are accepted");
 }
 
 /// A set holds one of the quorums unless it misses a process of each of them.
@@ -266,6 +276,7 @@ fn a_quorum_is_held_unless_each_misses_a_process(holds_one_of: fn(&[ProcessSet],
     let silent = ProcessSet::all(CONFIGURED).difference(answered);
     let [first, second] = quorums.map(|quorum| !quorum.intersection(silent).is_empty());
     assert_eq!(!holds_one_of(&quorums, answered), first && second, "the quorum test gives the wrong result");
+    kani::cover!(first && !second, "only the second quorum has answered");
 }
 
 #[kani::proof]
@@ -302,6 +313,7 @@ fn two_quorums_share_a_correct_process(quorum: fn(usize, usize) -> usize) {
     let one = any_set_of("one", processes, quorum(processes, faulty));
     let other = any_set_of("other", processes, quorum(processes, faulty));
     assert!(!one.intersection(other).is_subset(liars), "two quorums share only Byzantine processes");
+    kani::cover!(!one.intersection(other).intersection(liars).is_empty(), "two quorums share a Byzantine process");
 }
 
 /// Any two quorums share more than `faulty` correct processes, whichever processes are Byzantine.
@@ -310,6 +322,7 @@ fn two_quorums_outvote_the_liars(quorum: fn(usize, usize) -> usize) {
     let one = any_set_of("one", processes, quorum(processes, faulty));
     let other = any_set_of("other", processes, quorum(processes, faulty));
     assert!(one.intersection(other).difference(liars).len() > faulty, "Byzantine processes can win a vote");
+    kani::cover!(!one.intersection(other).intersection(liars).is_empty(), "two quorums share a Byzantine process");
 }
 
 /// The correct processes form a quorum, even if no Byzantine process responds.
@@ -317,6 +330,7 @@ fn the_correct_are_a_quorum(quorum: fn(usize, usize) -> usize, tolerates: fn(usi
     let (processes, faulty, liars) = any_liars(MANY_PROCESSES, tolerates);
     let correct = ProcessSet::all(processes).difference(liars);
     assert!(correct.len() >= quorum(processes, faulty), "the correct processes are not a quorum");
+    kani::cover!(!liars.is_empty() && correct.len() == quorum(processes, faulty), "all correct processes are needed");
 }
 
 /// Two quorums share at least `least(faulty)` processes, since their sizes together exceed the total by that number.
@@ -328,6 +342,7 @@ fn quorums_overlap_by_just(least: fn(usize) -> usize, quorum: fn(usize, usize) -
     assert!(members + members >= processes + least(faulty), "two quorums need not share enough");
     let fewer = members - 1;
     assert!(fewer + fewer < processes + least(faulty), "smaller quorums would share enough");
+    kani::cover!(faulty > 0 && members < processes, "a quorum can spare a process");
 }
 
 /// A fault bound is tolerated if and only if any two sets of `processes - faulty` responses, the most that a client can
@@ -339,6 +354,7 @@ fn tolerance_is_exact(least: fn(usize) -> usize, tolerates: fn(usize, usize) -> 
     let enough = first.intersection(last).len() >= least(faulty);
     assert!(enough || !tolerates(processes, faulty), "the fault bound is too high");
     assert!(!enough || tolerates(processes, faulty), "the fault bound is too low");
+    kani::cover!(faulty > 0 && tolerates(processes, faulty), "a fault is tolerated");
 }
 
 /// Returns the overlap that guarantees one correct process.
@@ -410,6 +426,7 @@ fn rows_meet_columns(holds_row: HoldsLine, holds_column: HoldsLine) {
     let read = any_such(|| any_set("read", rows * columns), |answered| holds_row(rows, columns, *answered));
     let written = any_such(|| any_set("written", rows * columns), |answered| holds_column(rows, columns, *answered));
     assert!(!read.intersection(written).is_empty(), "a row does not meet a column");
+    kani::cover!(rows > 1 && columns > 1 && read.intersection(written).len() == 1, "a row crosses a column");
 }
 
 /// A set holds a line (a row or column) if and only if it contains all its processes. `line` maps a process ID and the
@@ -429,6 +446,7 @@ fn a_line_is_held_when_it_is_full(
     }
     let full = on_line.contains(&length(rows, columns));
     assert_eq!(holds_line(rows, columns, answered), full, "the row or column test is wrong");
+    kani::cover!(full && rows > 1 && columns > 1 && answered.len() == length(rows, columns), "just one line answers");
 }
 
 fn a_row_is_held_when_it_is_full(holds_row: HoldsLine) {

@@ -12,6 +12,7 @@ fn lost_blocks_come_back(read: fn(Level, usize, &[Option<[u8; 1]>]) -> Option<Ve
     let written = level.write(stripe, &blocks, disks).expect("the blocks fill a stripe");
     let left = Vec::from_iter((0..disks).map(|disk| (!lost.contains(disk.into())).then_some(written[disk])));
     assert!(read(level, stripe, &left) == (lost.len() <= survives).then_some(blocks), "other blocks are read");
+    kani::cover!(survives > 0 && lost.len() == survives, "as many disks are lost as the level survives");
 }
 
 #[kani::proof]
@@ -27,6 +28,7 @@ fn parity_brings_any_byte_back() {
     let mut left = Vec::from_iter(Level::Parity.write(0, &blocks, 3).into_iter().flatten().map(Some));
     left[any_within("lost", 0..=2)] = None;
     assert!(Level::Parity.read(0, &left) == Some(blocks.to_vec()), "other blocks are read");
+    kani::cover!(left[0].is_none() && blocks[0][0] != blocks[1][0], "a disk is lost, and the blocks differ");
 }
 
 #[cfg(all(test, not(kani)))]

@@ -17,6 +17,7 @@ const UNLIKE: u64 = 1;
 fn retries_change_nothing(likes_after: fn(&[u64]) -> i64, last: u64) {
     let arrivals = Vec::from_iter((LIKE..=last).chain((0..2).map(|_| any_within("again", 0..=last as usize) as u64)));
     assert!(likes_after(&arrivals) == OTHERS + i64::from(last == LIKE), "a retry has changed the likes");
+    kani::cover!(arrivals.last() == Some(&LIKE), "a retry of the first request arrives last");
 }
 
 fn counted(arrivals: &[u64]) -> i64 {

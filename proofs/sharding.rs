@@ -17,6 +17,7 @@ fn only_its_own_keys_move(servers: fn(&Ring<usize>, u64) -> Vec<usize>) {
     );
     ring.add_at(gone, points[gone]);
     assert!(ring == whole, "the order of arrival matters");
+    kani::cover!(whole.owner(hash) == Some(&gone), "the key's owner is removed");
 }
 
 #[cfg(not(kani))]

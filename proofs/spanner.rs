@@ -21,6 +21,7 @@ fn timestamps_follow_real_time(is_over: Wait) {
         let second = commit([prepare(any_time("latest", now, 6), Duration::ZERO)]);
         assert!(second > first, "a later commit has no larger timestamp");
     }
+    kani::cover!(is_over(first, Duration::from_nanos(now as u64)), "the commit wait can end");
 }
 
 #[kani::proof]

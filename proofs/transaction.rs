@@ -26,6 +26,7 @@ fn both_orders_are_serial_alike(conflict: fn(&Small, &Small) -> bool) {
         (second, first) == (backwards.apply(&other), backwards.apply(&one)) && forwards == backwards,
         "the order matters"
     );
+    kani::cover!(!one.writes.is_empty() && !other.writes.is_empty(), "both transactions write");
 }
 
 #[cfg(not(kani))]

@@ -17,6 +17,7 @@ fn a_reader_sees_the_last_write(forget: fn(&mut Versions<usize, usize>, usize)) 
         versions.at(time).map(|(_, value)| value) == written[..=time].iter().flatten().next_back(),
         "another version is seen"
     );
+    kani::cover!(written[..horizon].iter().flatten().count() > 1, "a version is obsolete at the horizon");
 }
 
 #[cfg(not(kani))]

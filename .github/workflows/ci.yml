@@ -70,4 +70,9 @@ jobs:
       - uses: actions/checkout@v5
       - run: cargo install --locked kani-verifier && cargo kani setup
       # Without a limit, one harness that does not finish would hide the results of all later ones.
-      - run: cargo kani -p synod-proofs -Z unstable-options --harness-timeout 3m
+      - run: cargo kani -p synod-proofs -Z unstable-options --harness-timeout 3m | tee kani.log
+        shell: bash # With pipefail.
+      # Kani reports a cover that no input satisfies, but still succeeds.
+      - name: No harness is vacuous
+        if: ${{ !cancelled() }}
+        run: awk '/cover properties satisfied/ { seen = 1; if ($2 != $4) { print; bad = 1 } } END { exit bad || !seen }' kani.log

@@ -12,6 +12,7 @@ fn splits_tile_the_input(splits: fn(u64, NonZeroU64) -> Vec<Range<u64>>) {
     let owners = ranges.iter().filter(|range| range.contains(&byte)).count();
     assert!(owners == usize::from(byte < length), "a byte is lost, repeated or invented");
     assert!(ranges.iter().all(|range| (1..=size).contains(&(range.end - range.start))), "a split is empty or too long");
+    kani::cover!(ranges.len() > 1 && length % size != 0 && byte + 1 == length, "the byte is in a short last split");
 }
 
 /// Of `partitions` consecutive hashes, each reduce task gets exactly one. The hashes lie around 2^32, to expose
@@ -23,6 +24,7 @@ fn partitions_share_the_hashes(partition: fn(u64, NonZeroU32) -> u32) {
     let hashes = first..first + u64::from(partitions);
     let own = hashes.filter(|hash| partition(*hash, NonZeroU32::new(partitions).unwrap()) == reduce).count();
     assert!(own == usize::from(reduce < partitions), "a key has no reduce, or the partitions are uneven");
+    kani::cover!(partitions > 2 && reduce + 1 == partitions, "the last of several partitions");
 }
 
 #[kani::proof]

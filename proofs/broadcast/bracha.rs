@@ -19,6 +19,10 @@ fn thresholds_intersect(echoes: Threshold, delivery: Threshold) {
     assert!(!KERNEL(bracha, count) || count > faulty, "Byzantine processes can make a process ready");
     assert!(!delivery(bracha, count) || KERNEL(bracha, count - faulty), "a delivery does not make all ready");
     assert!(echoes(bracha, n - faulty) && delivery(bracha, n - faulty), "the correct processes do not suffice");
+    kani::cover!(
+        faulty > 0 && count < n && echoes(bracha, count) && delivery(bracha, count),
+        "a quorum lacks a process"
+    );
 }
 
 #[kani::proof]

@@ -40,6 +40,7 @@ fn a_message_waits_for_what_happened_before_it(is_ready: IsReady) {
     let is_ready = is_ready(&clock(&before), &clock(&delivered));
     assert!(!is_ready || !waits, "a message is delivered before one that happened before it");
     assert!(is_ready || waits, "a message waits for nothing");
+    kani::cover!(is_ready && before[0][0] && before[1][0], "a message with two causes is ready");
 }
 
 /// If a message depends only on delivered messages and a second one also on the first, they do not deadlock.
@@ -52,6 +53,7 @@ fn messages_do_not_wait_for_each_other(is_ready: IsReady) {
     assert!(is_ready(&first, &clock(&delivered)), "a message waits for what has been delivered");
     assert!(!is_ready(&second, &clock(&delivered)), "a message is delivered before one that happened before it");
     assert!(is_ready(&second, &second), "a message waits for what has been delivered");
+    kani::cover!(delivered[sender][0], "the sender has an earlier message");
 }
 
 /// Once a ready message is delivered and counted, it is recognized as a duplicate, and its successor is not.
@@ -72,6 +74,7 @@ fn a_message_is_delivered_once(is_delivered: IsDelivered) {
     let mut next = message;
     next.tick(sender);
     assert!(!is_delivered(sender, &next, &delivered), "a message is dropped that was not delivered");
+    kani::cover!(counted > 0, "the sender has an earlier message");
 }
 
 #[kani::proof]

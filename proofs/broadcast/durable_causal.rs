@@ -23,6 +23,7 @@ fn an_answer_brings_a_process_up_to_date(answer: fn(&Causes, VectorClock) -> Vec
         has.tick(update.sender);
     }
     assert!(*has == log.version, "an update is missing, or comes again");
+    kani::cover!((0..3).all(|sender| log.version.get(Id::from(sender)) > 0), "all processes send updates");
 }
 
 #[cfg(not(kani))]

@@ -9,6 +9,7 @@ fn commits_what_a_majority_has(commit: fn(&[Option<u64>]) -> Option<u64>) {
     let index = Some(any_within("index", 0..=2) as u64);
     let lacking = indices.iter().filter(|acknowledged| **acknowledged < index).count();
     assert!((index <= commit(indices)) == (2 * lacking < indices.len()), "the wrong entries are committed");
+    kani::cover!(lacking > 0 && index <= commit(indices), "an entry is committed that a process lacks");
 }
 
 #[kani::proof]

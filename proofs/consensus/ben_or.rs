@@ -21,6 +21,7 @@ fn unanimity_reaches_all(threshold: fn(usize) -> usize) {
     if unanimous == Some(value) {
         assert!(second != Some(!value) && (are_reports || any == Some(value)), "a process misses the unanimous value");
     }
+    kani::cover!(unanimous == Some(value) && second.is_none(), "only one of two quorums is unanimous");
 }
 
 #[kani::proof]

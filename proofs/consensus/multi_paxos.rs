@@ -28,6 +28,7 @@ fn each_slot_gets_its_highest_vote(source: fn([&Votes; 2], u64) -> Option<(usize
     assert!(last >= first, "the candidate does not get on");
     let is_highest = |slot: usize| taken[slot] == promises[0].1[slot].max(promises[1].1[slot]);
     assert!((first - 1..last).all(is_highest), "a higher vote is passed over");
+    kani::cover!(last > first && promises[0].1[first - 1] != promises[1].1[first - 1], "the promises differ in a span");
 }
 
 #[kani::proof]

@@ -77,12 +77,14 @@ fn the_ballots_below_are_harmless(choose: fn(&u8, &[Option<Vote<u8>>]) -> u8) {
         all_dead_above &= past.is_dead(number);
     }
     assert!(harmless || all_dead_above, "a smaller ballot may still succeed with another value");
+    kani::cover!(!all_dead_above && value != own, "the proposer adopts the value of a live ballot");
 }
 
 /// If no acceptor has voted, the proposer chooses its own value. Otherwise no new value could ever be decided.
 fn a_free_proposer_has_its_way(choose: fn(&u8, &[Option<Vote<u8>>]) -> u8) {
     let own = any_value("the proposer's own");
     assert_eq!(choose(&own, &[None, None, None]), own, "a proposer that is free did not take its own value");
+    kani::cover!(own != 0, "the proposer's value is not the smallest");
 }
 
 /// A value that is chosen is the proposer's own or was voted for.
@@ -93,6 +95,7 @@ fn nothing_is_invented(choose: fn(&u8, &[Option<Vote<u8>>]) -> u8) {
     let value = choose(&own, &answers);
     let voted = answers.iter().flatten().any(|vote| vote.value == value);
     assert!(value == own || voted, "a value came from nowhere");
+    kani::cover!(value != own, "the proposer adopts another value");
 }
 
 fn any_ballot(name: &'static str) -> Ballot {
@@ -106,6 +109,7 @@ fn ballots_are_totally_ordered(less: fn(&Ballot, &Ballot) -> bool) {
     let holding = [less(&a, &b), equal, less(&b, &a)].iter().filter(|holds| **holds).count();
     assert_eq!(holding, 1, "two ballots are not ordered, or both ways");
     assert!(!(less(&a, &b) && less(&b, &c)) || less(&a, &c), "the order of ballots is not transitive");
+    kani::cover!(less(&a, &b) && less(&b, &c) && a.round == b.round, "three ballots ascend, two in one round");
 }
 
 /// A new ballot belongs to the process that starts it, and exceeds every ballot that the process has promised.
@@ -116,6 +120,7 @@ fn a_new_ballot_is_new(after: fn(Option<Ballot>, Id) -> Ballot) {
     assert!(Some(ballot) > promised, "a new ballot is not above what was promised");
     assert_eq!(ballot.owner, one, "a process started another's ballot");
     assert!(one == other || after(promised, other) != ballot, "two processes started the same ballot");
+    kani::cover!(promised.is_some() && one != other, "two processes outbid one promise");
 }
 
 fn real_choice(own: &u8, answers: &[Option<Vote<u8>>]) -> u8 {

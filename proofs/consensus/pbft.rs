@@ -10,6 +10,7 @@ fn commits_survive(is_quorum: fn(&Byzantine, ProcessSet) -> bool) {
     let (committed, changed) = (any_set("committed", n), any_set("changed", n));
     kani::assume(is_quorum(&quorums, committed) && is_quorum(&quorums, changed));
     assert!(committed.intersection(changed).len() > faulty, "a new view may miss a committed batch");
+    kani::cover!(faulty == 2 && committed != changed, "two quorums differ, with two faulty replicas");
 }
 
 #[kani::proof]
@@ -28,6 +29,7 @@ fn the_watermarks_hold_two_checkpoints_even_at_the_end_of_the_range() {
     let (stable, sequence) = (number("stable"), number("sequence"));
     let distance = i128::from(sequence) - i128::from(stable);
     assert!(pbft.is_in_window(stable, sequence) == (1..=2 * i128::from(interval)).contains(&distance), "wrong window");
+    kani::cover!(sequence == u64::MAX && pbft.is_in_window(stable, sequence), "the last number is in the window");
 }
 
 #[cfg(all(test, not(kani)))]

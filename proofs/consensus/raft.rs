@@ -41,6 +41,7 @@ fn old_and_new_quorums_meet(is_quorum: fn(Configuration, ProcessSet) -> bool) {
         "two disjoint sets of servers decide"
     );
     assert!(is_quorum(during, old.union(new)), "all voters together decide nothing");
+    kani::cover!(old != new && one != other && is_quorum(during, one) && decides, "two sets decide during a change");
 }
 
 /// Returns whether `such` holds for more than half of the voters, by direct counting.
@@ -61,6 +62,7 @@ fn what_is_reached_is_on_a_quorum(reached: fn(Configuration, [u64; PROCESSES]) -
     let both = |index| [old, new].iter().all(|voters| is_most(*voters, |process| indices[process] >= index));
     assert!(both(index), "an index counts as reached that is not on a majority of old and new voters");
     assert!(!both(index + 1), "an index does not count as reached that is on a majority of old and new voters");
+    kani::cover!(old != new && index > indices[0], "a quorum is ahead of a server during a change");
 }
 
 /// Returns the terms of a full-length log, in non-decreasing order.
@@ -85,6 +87,7 @@ fn an_entry_of_the_own_term_is_committed(committed: Committed) {
     let may_commit = |index: &u64| terms[*index as usize - 1] == 2 && on_most(*index);
     let last = (1..=ENTRIES as u64).rev().find(may_commit).unwrap_or(0);
     assert_eq!(commit, before.max(last), "not the last entry of the own term that a majority has");
+    kani::cover!(old != new && log.base > 0 && commit > before, "a compacted log commits during a change");
 }
 
 /// A candidate wins exactly with a majority of the voters. Duplicate votes and votes of non-voters do not count.
@@ -93,6 +96,7 @@ fn a_vote_counts_once(has_won: fn(Configuration, [usize; 3]) -> bool) {
     let votes: [usize; 3] = std::array::from_fn(|_| any_within("vote", 0..=PROCESSES));
     let won = is_most(voters, |process| votes.contains(&process));
     assert_eq!(has_won(simple(voters), votes), won, "votes were not counted one by one");
+    kani::cover!(!won && votes[0] == votes[1] && voters.contains(Id::from(votes[0])), "a repeated vote does not win");
 }
 
 fn any_position() -> Position {
@@ -109,6 +113,7 @@ fn up_to_date_is_a_total_preorder(is_up_to_date: fn(Position, Position) -> bool)
         a.term != b.term || a.index <= b.index || !is_up_to_date(b, a),
         "a shorter log of the term is as up to date"
     );
+    kani::cover!(a.term > b.term && a.index < b.index, "the shorter log has the later term");
 }
 
 /// Two logs that satisfy Log Matching: after a common prefix, no two entries have the same index and term.
@@ -175,6 +180,7 @@ fn a_merge_changes_only_what_follows_the_common_prefix(merge: ArrayMerge) {
     let result = if from <= common && common < end { ArrayLog { length: end, ..leader } } else { before };
     let has_terms = (0..result.length).all(|index| follower.terms[index] == result.terms[index]);
     assert!(follower.length == result.length && has_terms, "the merged log is wrong");
+    kani::cover!(merged.is_some() && follower.base > 0 && common < end.min(before.length), "a conflict is overwritten");
 }
 
 fn real_merge(log: &mut ArrayLog, previous: Position, entries: &[Entry<()>]) -> Option<Merged> {
@@ -218,6 +224,7 @@ fn a_merge_keeps_logs_matching(merge: Merge) {
         }
         Err(_) => assert!(before.agrees_up_to(&leader) < from, "entries are refused that fit"),
     }
+    kani::cover!(follower.len() < before.len(), "a conflict truncates the log");
 }
 
 fn real_reached(configuration: Configuration, indices: [u64; PROCESSES]) -> u64 {

@@ -16,6 +16,7 @@ fn merge_is_a_join(replaces: fn(&Write<bool>, &Write<bool>) -> bool) {
     assert!(merge(a, b) == merge(b, a), "merge is not commutative");
     assert!(merge(merge(a, b), c) == merge(a, merge(b, c)), "merge is not associative");
     assert!(a.timestamp.time >= b.timestamp.time || merge(a, b) == b, "an earlier write wins");
+    kani::cover!(a.timestamp.time == b.timestamp.time && a.value != b.value, "two writes conflict at one time");
 }
 
 #[kani::proof]

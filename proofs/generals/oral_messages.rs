@@ -16,6 +16,7 @@ fn loyal_order_wins(is_allowed: fn(usize, usize) -> bool) {
         orders[any_within("traitor", 0..=voters - 1)] = if kani::any() { 0 } else { 2 };
     }
     assert!(majority(&orders[..voters]) == Some(&ORDER), "the traitors change a loyal general's order");
+    kani::cover!(traitors == 3 && orders[0] != ORDER, "there are three traitors, and an order is false");
 }
 
 #[kani::proof]

@@ -5,16 +5,16 @@
 //! sequence of values, which answers the same question exhaustively for the small domains that it accepts. It
 //! implements the part of Kani's interface that this workspace uses, with the same semantics:
 //!
-//! - [`any`], [`any_where`], [`assume`], the trait [`Arbitrary`];
+//! - [`any`], [`any_where`], [`assume`], [`cover!`], the trait [`Arbitrary`];
 //! - the attributes [`#[kani::proof]`](macro@proof), which makes a harness a test, and
 //!   [`#[kani::unwind(N)]`](macro@unwind).
 //!
 //! Extensions that Kani lacks are [`#[kani::enumerate]`](macro@enumerate) and [`stand_in`].
 //!
-//! A harness passes if at least one run was accepted and its assertions held in every run. It fails
+//! A harness passes if its assertions held in every run, and each of its covers in some run. It fails
 //!
 //! - on the first failing assertion, with the choices that led there;
-//! - when no run was accepted, because then it has shown nothing (*vacuous*);
+//! - when no run reaches a cover, or none satisfies one that is reached (*vacuous*). Kani only reports that;
 //! - when it chooses from a domain too large to enumerate, such as `u64`, or needs too many runs: it must bound its
 //!   choices, and the bounds are printed with the result;
 //! - when it is not deterministic, because then it cannot be replayed.
@@ -29,6 +29,7 @@
 //!     let high: u8 = kani::any_where(|high| *high >= low);
 //!     let middle = low + (high - low) / 2;
 //!     assert!(low <= middle && middle <= high);
+//!     kani::cover!(low.checked_add(high).is_none(), "the sum overflows");
 //! }
 //! # the_middle_lies_between();
 //! ```
@@ -37,6 +38,9 @@
 //!
 //! Kani also checks for undefined behavior and arithmetic overflow. Here, overflow is detected because the tests are
 //! built with overflow checks; undefined behavior is not detected.
+//!
+//! Kani reports every cover that is unreachable. Here, a cover is known only once a run reaches it, so an unreachable one
+//! goes unnoticed if the harness satisfies another. Put the condition into the cover, rather than the cover into a branch.
 
 mod arbitrary;
 mod domain;
@@ -101,4 +105,17 @@ pub fn assume(condition: bool) {
     if !condition {
         search::prune();
     }
+}
+
+/// Requires that some run reaches this point with a true condition. Every harness must have a cover, to show that its
+/// assumptions and bounds leave the case that it is about.
+///
+/// # Panics
+///
+/// Panics if called outside a harness.
+#[macro_export]
+macro_rules! cover {
+    ($condition:expr, $message:literal) => {
+        $crate::stand_in::cover(concat!("\"", $message, "\" at ", file!(), ":", line!()), $condition)
+    };
 }

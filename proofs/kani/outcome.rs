@@ -38,10 +38,10 @@ pub enum Failure {
         /// The number of runs accepted before this one.
         accepted: u64,
     },
-    /// No run was accepted.
+    /// No run has reached a [cover](crate::cover), or none has satisfied one that was reached.
     Vacuous {
-        /// The number of runs that an assumption discarded.
-        pruned: u64,
+        /// The message and location of that cover, if one was reached.
+        unsatisfied: Option<&'static str>,
     },
     /// The harness cannot be enumerated.
     Refused {
@@ -57,8 +57,9 @@ impl Display for Failure {
                 write!(f, "is false: {message}\nafter {accepted} runs in which it held, with these choices:")?;
                 choices.iter().try_for_each(|choice| write!(f, "\n    {choice}"))
             }
-            Self::Vacuous { pruned } => {
-                write!(f, "is vacuous: all of its {pruned} runs were assumed away, so it shows nothing")
+            Self::Vacuous { unsatisfied: Some(cover) } => write!(f, "is vacuous: no run satisfies the cover {cover}"),
+            Self::Vacuous { unsatisfied: None } => {
+                f.write_str("is vacuous: no run reaches a `kani::cover!`; add one, or weaken the assumptions")
             }
             Self::Refused { reason } => write!(f, "cannot be enumerated: {reason}"),
         }

@@ -42,6 +42,8 @@ struct Search {
     accepted: u64,
     pruned: u64,
     bounds: Vec<(&'static str, Domain)>,
+    /// The covers that a run has reached, and whether one has satisfied them.
+    covers: Vec<(&'static str, bool)>,
 }
 
 /// Unwinds out of a run that an assumption ended.
@@ -76,6 +78,14 @@ pub(crate) fn choose(name: &'static str, domain: Domain) -> u64 {
 /// Notes that the harness bounds a choice, for its report.
 pub(crate) fn note_bound(name: &'static str, domain: Domain) {
     with_search(|search| search.note_bound(name, domain));
+}
+
+/// Notes that the run has reached a cover. As in Kani, a later assumption does not undo that.
+pub(crate) fn note_cover(name: &'static str, is_satisfied: bool) {
+    with_search(|search| match search.covers.iter_mut().find(|(noted, _)| *noted == name) {
+        Some((_, was_satisfied)) => *was_satisfied |= is_satisfied,
+        None => search.covers.push((name, is_satisfied)),
+    });
 }
 
 /// Returns an arbitrary result of `make` that satisfies `holds`.
@@ -229,8 +239,9 @@ impl Search {
     }
 
     fn report(&self) -> Result<Report, Failure> {
-        if self.accepted == 0 {
-            return Err(Failure::Vacuous { pruned: self.pruned });
+        let unsatisfied = self.covers.iter().find(|(_, is_satisfied)| !is_satisfied).map(|(name, _)| *name);
+        if self.covers.is_empty() || unsatisfied.is_some() {
+            return Err(Failure::Vacuous { unsatisfied });
         }
         let bounds = self.bounds.iter().map(|(name, domain)| format!("{name} {domain}")).collect();
         Ok(Report { accepted: self.accepted, pruned: self.pruned, bounds })

@@ -45,11 +45,20 @@ pub fn any_such<T>(make: impl Fn() -> T, holds: impl Fn(&T) -> bool) -> T {
     search::any_such(make, holds)
 }
 
+/// Notes whether the current run satisfies the cover `name`. [`cover!`](crate::cover) expands to this call.
+///
+/// # Panics
+///
+/// Panics if called outside a harness.
+pub fn cover(name: &'static str, is_satisfied: bool) {
+    search::note_cover(name, is_satisfied);
+}
+
 /// Runs a harness with every sequence of choices, and returns the result.
 ///
 /// # Errors
 ///
-/// Returns a [`Failure`] if an assertion failed, no run was accepted, or the runs cannot be enumerated.
+/// Returns a [`Failure`] if an assertion failed, the harness is vacuous, or the runs cannot be enumerated.
 ///
 /// # Panics
 ///

@@ -13,6 +13,7 @@ fn windows_fit(end: fn(u64, u64, u64) -> u64, accepts: fn(u64, u64, u64) -> bool
     assert!(!is_sent || accepts(first_gap, sequence, size), "the receiver drops a message in the window");
     let is_far = sequence.saturating_sub(first_gap) >= size;
     assert!(!(is_far && accepts(first_gap, sequence, size)), "the receiver's state exceeds the window");
+    kani::cover!(is_sent && sequence > first_gap && base > 1, "a message is early, at the end of the range");
 }
 
 #[kani::proof]

@@ -29,6 +29,7 @@ fn window_stays_full(acknowledge: fn(&mut Window, u64, usize, usize) -> usize) {
     assert!(window.base + new.start as u64 == first_unsent, "a segment is skipped or repeated");
     assert!(new.start <= new.end && new.end <= limit.min(queued), "too many segments are in flight");
     assert!(queued == 0 || new.end > 0, "the sender stalls");
+    kani::cover!(window.base > base && new.start < new.end, "the window slides, and new segments are sent");
 }
 
 #[kani::proof]

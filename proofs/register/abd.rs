@@ -33,6 +33,7 @@ fn timestamps_are_totally_ordered(less: fn(&Timestamp, &Timestamp) -> bool) {
     let holding = [less(&a, &b), equal, less(&b, &a)].iter().filter(|holds| **holds).count();
     assert_eq!(holding, 1, "two timestamps are not ordered, or both ways");
     assert!(!(less(&a, &b) && less(&b, &c)) || less(&a, &c), "the order of timestamps is not transitive");
+    kani::cover!(less(&a, &b) && less(&b, &c) && a.number == b.number, "three timestamps ascend, two with one number");
 }
 
 /// A new timestamp exceeds the latest one that its writer knows, and differs from any that another writer creates.
@@ -43,6 +44,7 @@ fn a_new_timestamp_is_new(after: fn(Option<Timestamp>, Id) -> Timestamp) {
     assert!(Some(timestamp) > known, "a new timestamp is not later than what is known");
     assert_eq!(timestamp.writer, one, "a process used another's timestamp");
     assert!(one == other || after(others, other) != timestamp, "two writers used the same timestamp");
+    kani::cover!(known.is_some() && known == others && one != other, "two writers know the same timestamp");
 }
 
 /// The aggregated replies to a query.
@@ -93,6 +95,7 @@ fn answers_come_to_the_latest_version(add: fn(&mut Answers<()>, Id, Option<Versi
         let holds = asked[replica] && have[replica] == found.latest;
         assert_eq!(found.holders[replica], holds, "the holders are not those who answered with the latest version");
     }
+    kani::cover!(found.holders[0] && found.from[1] && !found.holders[1], "a replica answers with an older version");
 }
 
 /// A write is ordered after every version that a majority holds when it begins, because it queries a majority and takes
@@ -111,6 +114,7 @@ fn a_write_comes_after_what_has_ended(
         let holders = have.iter().filter(|version| **version >= Some(*ended)).count();
         assert!(holders <= REPLICAS / 2 || written > *ended, "a write came before what had ended");
     }
+    kani::cover!(have[silent].is_some() && have[silent] == found.latest, "a write has ended at the silent replica");
 }
 
 /// A replica that receives two versions in either order keeps the latest that it has seen, and reports each time
@@ -127,6 +131,7 @@ fn a_replica_keeps_the_latest(adopt: fn(&mut Replica<()>, Version<()>) -> bool) 
         assert_eq!(said, replica.timestamp() != before, "a replica does not know whether it has changed");
     }
     assert_eq!(replica.incarnation, 1, "a version is no start");
+    kani::cover!(second < first && replica.timestamp() == Some(first), "an older version arrives after a newer one");
 }
 
 #[kani::proof]

@@ -15,6 +15,7 @@ fn the_last_write_is_found(vouched: fn(&[usize], usize) -> Option<&usize>) {
     kani::assume(answers.iter().filter(|version| **version > LAST).count() <= liars);
     kani::assume(answers.iter().filter(|version| **version == LAST).count() > liars);
     assert!(vouched(&answers, liars) == Some(&LAST), "a version other than the last is accepted");
+    kani::cover!(liars == 2 && answers[0] > LAST && answers[1] == answers[0], "two replicas forge the same version");
 }
 
 #[kani::proof]

@@ -37,6 +37,7 @@ fn exactly_the_unseen_writes_remain(merge: Merge) {
     assert!(both == reversed, "the order of merging matters");
     assert!(ours.covers(&theirs) == (both == ours), "covering differs from merging without change");
     assert!(received.len() < WRITES || both.clock().runs().len() <= 2, "a complete clock has a gap");
+    kani::cover!(replaced != 0 && both.siblings().len() == 2, "a write is replaced, and two siblings remain");
 }
 
 #[kani::proof]

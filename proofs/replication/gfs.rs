@@ -24,6 +24,7 @@ fn appends_tile_the_chunk(place: Place) {
         assert!(!is_padding || record > capacity - length && end == u64::from(capacity), "the padding is wrong");
         length = end as u32;
     }
+    kani::cover!(length == u32::MAX, "the largest chunk is filled");
 }
 
 #[kani::proof]

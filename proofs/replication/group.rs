@@ -27,6 +27,7 @@ fn nodes_are_partitioned(process_of: fn(&Layout, Id) -> Option<Id>) {
         assert!(layout.nodes_of(process.into()).any(|it| it == node.into()) == is_member, "a process has other nodes");
         assert!(layout.voters_of(process.into()).any(|it| it == node.into()) == is_voter, "a process has other voters");
     }
+    kani::cover!(node >= firsts[1] + voters[1] && node < firsts[2], "the node is a learner of the second process");
 }
 
 #[cfg(not(kani))]

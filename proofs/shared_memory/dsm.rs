@@ -13,6 +13,7 @@ fn a_difference_is_undone(difference: fn(&Page<usize, usize>, u64) -> Page<usize
     }
     copy.apply(difference(&page, copy.version));
     assert!(copy == page, "the copy is not the page");
+    kani::cover!((1..5).contains(&copied), "the copy has some of the writes");
 }
 
 #[cfg(not(kani))]

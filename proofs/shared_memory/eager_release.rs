@@ -34,6 +34,7 @@ fn diffs_merge(take: fn(&mut Pages<usize>, &Config) -> Vec<Diff<usize>>) {
         copies.iter().all(|copy| [0, 1, 2].map(|address| copy.read(address).copied()) == expected),
         "a write is lost"
     );
+    kani::cover!(expected.iter().all(Option::is_some), "both processes write, and every word is written");
 }
 
 #[cfg(not(kani))]

@@ -37,6 +37,7 @@ fn order_does_not_matter(merge: Merge) {
     let mut third = Replica::default();
     pull(&mut third, &first);
     assert!(first.1 == second.1 && first.1 == third.1, "the copies differ");
+    kani::cover!(replicas.iter().all(|replica| replica.1 != first.1), "each replica lacks a write of the other");
 }
 
 #[cfg(not(kani))]

@@ -15,6 +15,7 @@ fn memory_is_flat(read: fn(&mut Memory, usize) -> (u8, Path)) {
         }
     }
     assert!(std::array::from_fn(|address| read(&mut memory, address).0) == flat, "another byte is read");
+    kani::cover!(flat.chunks(2).all(|page| page != [0, 0]), "more pages are written than fit into memory");
 }
 
 #[cfg(not(kani))]

@@ -42,6 +42,7 @@ fn stamps_keep_the_order_and_about_the_time(tick: Tick, receive: Receive) {
         assert!(stamps[event].time >= readings[event], "a timestamp is behind the clock");
         assert!(stamps[event].time <= latest, "a timestamp is ahead of all clocks");
     }
+    kani::cover!(stamps[RUN - 1].time > readings[RUN - 1], "a timestamp is ahead of its own clock");
 }
 
 /// A timestamp is rejected if and only if it is ahead of the local clock by more than the tolerance.
@@ -50,6 +51,7 @@ fn the_far_future_is_refused(is_refused: fn(Stamp, u64, u64) -> bool) {
     let (time, reading, tolerance) = (any("stamp"), any("reading"), any("tolerance"));
     let is_too_far = time > reading + tolerance;
     assert_eq!(is_refused(Stamp { time, count: 0 }, reading, tolerance), is_too_far, "the clock skew check is wrong");
+    kani::cover!(tolerance > 0 && time == reading + tolerance + 1, "a timestamp is just beyond the tolerance");
 }
 
 #[kani::proof]

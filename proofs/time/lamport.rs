@@ -31,6 +31,7 @@ fn causes_have_smaller_times(tick: fn(u64) -> u64, receive: fn(u64, u64) -> u64)
             assert!(one == other || stamps[one] != stamps[other], "two events have one timestamp");
         }
     }
+    kani::cover!(run.happened_before(0, 1) && stamps[0].1 != stamps[1].1, "a message orders events of two processes");
 }
 
 /// Packing time and process into one number preserves the order of timestamps.
@@ -40,6 +41,7 @@ fn numbers_have_the_order_of_timestamps(number: fn(Timestamp, usize) -> u64) {
     let (one, other) = (any(), any());
     let number = |(time, process)| number(Timestamp { time, process: Id::from(process) }, processes);
     assert_eq!(number(one).cmp(&number(other)), one.cmp(&other), "numbers are in another order");
+    kani::cover!(one.0 < other.0 && one.1 > other.1, "time and process are in opposite order");
 }
 
 #[kani::proof]

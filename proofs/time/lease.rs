@@ -16,6 +16,7 @@ fn leases_do_not_overlap(is_valid: fn(Lease, Reading) -> bool, renewed: fn(Lease
     let holder = Reading { earliest: later.saturating_sub(any("lag", 2)), latest: later + any("lead", 1) };
     let is_held = is_valid(first, holder) || is_valid(second, holder);
     assert!(!(second.has_expired(grantor) && is_held), "a lease is held after it may have been granted again");
+    kani::cover!(second.expires() > first.expires() && second.has_expired(grantor), "an extended lease expires");
 }
 
 #[kani::proof]

@@ -30,6 +30,7 @@ fn estimates_are_as_good_as_they_say(estimate: fn(Exchange) -> Result<Estimate, 
     let wrong = skew.abs_diff(i128::from(server) - i128::from(client));
     assert!(wrong <= error.as_nanos(), "an estimate is worse than it says");
     assert!(2 * error.as_nanos() <= u128::from(question + answer) + 1, "an estimate says less than it knows");
+    kani::cover!(wrong > 0 && wrong == error.as_nanos(), "an estimate is off by its whole error bound");
 }
 
 /// A slewed clock never runs backward, and approaches the correct time without overshooting.
@@ -41,6 +42,7 @@ fn slewed_clocks_do_not_run_backwards(slewed: fn(i128, Duration) -> i128) {
     assert!(at(elapsed + 1) + 1 >= at(elapsed), "a clock runs backwards");
     assert!((skew - at(elapsed + 1)).abs() <= (skew - at(elapsed)).abs(), "a clock gets worse");
     assert!(elapsed < skew.unsigned_abs() as u64 * 2_000 || at(elapsed) == skew, "a clock does not get right");
+    kani::cover!(at(elapsed + 1) < at(elapsed), "a clock is slowed down");
 }
 
 /// The server's error is within its stated bound, and the client's clock drifts by up to half of what it measures.
@@ -59,6 +61,7 @@ fn bounds_contain_the_true_time(bound: fn(Estimate, Duration, Duration, Duration
     let reading = bound(estimate, nanos(root_delay), nanos(root_dispersion), local(elapsed)).reading(local(elapsed));
     let now = nanos(10 + elapsed);
     assert!(reading.earliest <= now && now <= reading.latest, "the bounds miss the true time");
+    kani::cover!(rate != 2 && stated > 0 && later > 0, "a drifting clock ages an inexact estimate");
 }
 
 /// The intersection of three intervals contains every time that enough of them contain, and ends at such times.
@@ -71,6 +74,7 @@ fn intersections_are_exact(intersection: fn(&[Reading], usize) -> Option<Reading
     let has_now = found.is_some_and(|found| found.earliest <= now && now <= found.latest);
     assert!(has_now || !is_agreed(now), "an intersection misses the true time");
     assert!(found.is_none_or(|found| is_agreed(found.earliest) && is_agreed(found.latest)), "an intersection is loose");
+    kani::cover!(votes == 2 && has_now && !is_agreed(now), "the intersection spans a gap");
 }
 
 #[kani::proof]

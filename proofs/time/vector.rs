@@ -48,6 +48,7 @@ fn merging_adds_what_is_known(merge: Merge) {
     let known = knows(&clock, process, event) || knows(other, process, event);
     assert!(!known || knows(&merged, process, event), "an event is forgotten");
     assert!(known || !knows(&merged, process, event), "an event is made up");
+    kani::cover!(known && !knows(&clock, process, event), "only the other clock knows the event");
 }
 
 /// A clock is at most another if and only if the other knows every event that it knows.
@@ -56,6 +57,7 @@ fn at_most_means_that_nothing_is_known_besides(at_most: AtMost) {
     let left = &left[..any_within("entries of the left", 0..=PROCESSES)];
     let right = &right[..any_within("entries of the right", 0..=PROCESSES)];
     assert_eq!(at_most(left, right), !knows_something_else(left, right), "the clock comparison is wrong");
+    kani::cover!(left.len() > right.len() && at_most(left, right), "the longer clock is at most the shorter");
 }
 
 /// A comparison depends only on whether each clock knows an event that the other does not.
@@ -68,6 +70,7 @@ fn comparing_tells_who_knows_something_else(compare: Compare) {
         [true, true] => None,
     };
     assert_eq!(compare(&left, &right), expected, "two clocks are compared wrongly");
+    kani::cover!(expected.is_none(), "the clocks are concurrent");
 }
 
 /// Comparison is transitive, and swapping its arguments reverses the result.
@@ -80,6 +83,7 @@ fn clocks_are_partially_ordered(compare: Compare) {
         "two clocks compare differently from both sides"
     );
     assert!(!less(&a, &b) || !less(&b, &c) || less(&a, &c), "the order of clocks is not transitive");
+    kani::cover!(less(&a, &b) && less(&b, &c), "three clocks ascend");
 }
 
 /// In any run, an event happened before another if and only if its clock is smaller.
@@ -102,6 +106,7 @@ fn clocks_tell_what_happened_before(merge: Merge, compare: Compare) {
             assert!(!is_smaller || is_before, "an event has the smaller clock, and did not happen before");
         }
     }
+    kani::cover!(clocks[RUN - 1][0] > 0 && clocks[RUN - 1][1] > 0, "an event has causes at two processes");
 }
 
 #[kani::proof]

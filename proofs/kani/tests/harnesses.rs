@@ -2,7 +2,15 @@
 
 use std::cell::{Cell, RefCell};
 
-use kani::stand_in::{Failure, Report, any_such, assert_refuted, bounded, examine, subset};
+use kani::stand_in::{Failure, Report, any_such, assert_refuted, bounded, subset};
+
+/// Examines a harness with a cover that every accepted run satisfies.
+fn examine(harness: impl Fn()) -> Result<Report, Failure> {
+    kani::stand_in::examine(|| {
+        harness();
+        kani::cover!(true, "a run is accepted");
+    })
+}
 
 /// Returns the numbers of accepted and pruned runs of a harness that must pass.
 fn runs(harness: impl Fn()) -> (u64, u64) {
@@ -28,6 +36,7 @@ fn refusal(harness: impl Fn()) -> String {
 fn a_true_harness_is_a_test_that_passes() {
     let byte: u8 = kani::any();
     assert_eq!(byte.reverse_bits().reverse_bits(), byte);
+    kani::cover!(byte.reverse_bits() != byte, "the byte is no palindrome");
 }
 
 #[kani::proof]
@@ -40,11 +49,38 @@ fn a_false_harness_is_a_test_that_fails() {
 
 #[kani::proof]
 #[kani::unwind(1)]
-#[should_panic(expected = "a_vacuous_harness_is_a_test_that_fails (unwind 1) is vacuous: all of its 256 runs were")]
+#[should_panic(expected = "a_vacuous_harness_is_a_test_that_fails (unwind 1) is vacuous: no run reaches a")]
 fn a_vacuous_harness_is_a_test_that_fails() {
     let byte: u8 = kani::any();
     kani::assume(byte.count_ones() > 8);
-    panic!("never reached");
+    kani::cover!(true, "a byte has nine bits");
+}
+
+#[kani::proof]
+#[kani::unwind(1)]
+#[should_panic(expected = "is vacuous: no run reaches a `kani::cover!`")]
+fn a_harness_without_a_cover_fails() {
+    ask::<bool>();
+}
+
+#[cfg(not(kani))]
+#[kani::enumerate]
+#[should_panic(expected = "is vacuous: no run satisfies the cover \"the byte is large\" at ")]
+fn every_cover_must_be_satisfied() {
+    let byte: u8 = kani::any_where(|byte| *byte < 9);
+    kani::cover!(byte == 3, "the byte is small");
+    kani::cover!(byte == 9, "the byte is large");
+}
+
+#[test]
+fn different_runs_may_satisfy_the_covers() {
+    let harness = || {
+        let byte: u8 = kani::any();
+        kani::cover!(byte == 0, "the first run");
+        kani::cover!(byte == 7, "a run that a later assumption discards");
+        kani::assume(byte != 7);
+    };
+    assert_eq!(runs(harness), (255, 1));
 }
 
 #[kani::proof]
@@ -129,7 +165,7 @@ fn an_unsatisfiable_condition_prunes_every_run() {
         kani::any::<bool>();
         kani::any_where(|byte: &u8| byte.count_ones() > 8);
     };
-    assert_eq!(examine(harness), Err(Failure::Vacuous { pruned: 512 }));
+    assert_eq!(examine(harness), Err(Failure::Vacuous { unsatisfied: None }));
 }
 
 #[test]
@@ -234,7 +270,7 @@ fn a_false_law_is_refuted() {
 #[test]
 #[should_panic(expected = "not refuted: the law holds in all 256 runs")]
 fn a_true_law_is_not_refuted() {
-    assert_refuted("", ask::<u8>);
+    assert_refuted("", || kani::cover!(kani::any::<u8>() == 7, "a byte is seven"));
 }
 
 #[test]
