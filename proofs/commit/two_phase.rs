@@ -41,6 +41,7 @@ fn commit_takes_every_yes(outcome: fn(&[Option<Vote>]) -> Option<Decision>) {
     let commits = outcome(&votes) == Some(Decision::Commit);
     assert!(!commits || unanimous, "it is committed though somebody has not voted yes");
     assert!(commits || !unanimous, "all have voted yes, and it is not committed");
+    kani::cover!(commits, "the transaction commits");
 }
 
 /// The decision is abort if and only if some participant has voted no, even while other votes are missing.
@@ -50,6 +51,7 @@ fn abort_takes_one_no(outcome: fn(&[Option<Vote>]) -> Option<Decision>) {
     let aborts = outcome(&votes) == Some(Decision::Abort);
     assert!(aborts || !refused, "somebody has voted no, and it is not aborted");
     assert!(!aborts || refused, "it is aborted though nobody has voted no");
+    kani::cover!(aborts && votes[0].is_none(), "the transaction aborts before all have voted");
 }
 
 /// Later votes never change a decision.
@@ -64,6 +66,7 @@ fn later_votes_change_nothing(outcome: fn(&[Option<Vote>]) -> Option<Decision>) 
     }
     let decided = outcome(&some);
     assert!(decided.is_none() || outcome(&all) == decided, "a vote that came later has changed the decision");
+    kani::cover!(decided.is_some() && some[0] != all[0], "a vote arrives after the decision");
 }
 
 /// The decision does not change when two participants' votes are swapped.
@@ -73,6 +76,7 @@ fn participants_are_equal(outcome: fn(&[Option<Vote>]) -> Option<Decision>) {
     let mut exchanged = votes;
     exchanged.swap(one, other);
     assert_eq!(outcome(&votes), outcome(&exchanged), "the vote of one participant weighs more than that of another");
+    kani::cover!(votes[one] != votes[other], "different votes are exchanged");
 }
 
 fn real_outcome(votes: &[Option<Vote>]) -> Option<Decision> {

@@ -16,6 +16,7 @@ fn priority_is_a_total_order(defers: fn(Place, Timestamp, Timestamp) -> bool) {
     assert!(!(blocks(a, b) && blocks(b, c) && blocks(c, a)), "three requests wait for each other");
     assert!(a.time >= b.time || blocks(a, b) && defers(Place::Inside, a, b), "a later request overtakes");
     assert!(!defers(Place::Outside, a, b), "an idle process withholds its reply");
+    kani::cover!(a.time == b.time && b.time < c.time, "two requests tie, and a third is later");
 }
 
 #[kani::proof]
