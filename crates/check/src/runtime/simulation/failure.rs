@@ -4,7 +4,7 @@ use super::repetition::{ADVICE, common_result, twice};
 use super::stepwise::SCRIPTS_FINISH;
 use super::swarm::Plan;
 use super::watch::{Watch, a_property_panics};
-use super::{Run, Simulation, Summary, scripted};
+use super::{Period, Run, Simulation, Summary, scripted};
 use crate::event::{Data, Module};
 use crate::system::{
     Action, Cells, Kind, Local, NO_PANIC, Plain, Property, Scope, State, Step, System, Trace, catch_with_location,
@@ -27,7 +27,8 @@ const DETERMINISM: &str = "steps and properties are deterministic";
 pub struct Failure<A: Module, H: Data> {
     /// The name of the violated property.
     pub property: &'static str,
-    /// The run. To reproduce it, use its seed with an event limit one above its number of events.
+    /// The run. To reproduce it, use its seed with an event limit one above its number of events, or its
+    /// [plan](super::SoakPlan) if it has one.
     pub run: Run<H>,
     /// The number of earlier runs in the search.
     pub runs_before: u64,
@@ -71,10 +72,16 @@ struct Search {
 }
 
 impl<A: Module, H: Data> Failure<A, H> {
-    pub(super) fn new(simulation: &Simulation<A, H>, property: &'static str, run: Run<H>, before: Summary) -> Self {
+    pub(super) fn new(
+        simulation: &Simulation<A, H>,
+        property: &'static str,
+        run: Run<H>,
+        before: Summary,
+        periods: Option<&[Period]>,
+    ) -> Self {
         // The violation may have occurred in a commit, after the last event.
         // The recording replays its steps, which panics if a handler no longer allows them.
-        let record = caught(|| simulation.record(run.seed, run.events + 1)).ok();
+        let record = caught(|| simulation.record_with(run.seed, run.events + 1, periods)).ok();
         let is_reproduced = record.as_ref().is_some_and(|record| record.run.violated() == Some(property));
         let (reached, steps) = record.map(|record| (record.run.reached, record.steps)).unwrap_or_default();
         let with_place = |message: &String| last_panic().filter(|last| last.ends_with(message));

@@ -66,6 +66,7 @@
 //! | "every script finishes" | no script waits; after a fault, it suffices that a run without faults finishes |
 //!
 //! [`Simulation::run_application`] takes the requests from an [`Application`] instead, which reacts to indications.
+//! [`Simulation::search_plans`] takes the periods from a [`SoakPlan`], which a property test can generate and shrink.
 //!
 //! # Ticks in timed runs
 //!
@@ -98,6 +99,7 @@ mod repetition;
 mod run;
 mod schedule;
 mod search;
+mod soak_plan;
 mod stepwise;
 mod swarm;
 mod watch;
@@ -110,6 +112,7 @@ pub use judge::Judging;
 pub use run::{Counts, End, Record, Run};
 pub use schedule::{Incident, Point, Schedule};
 pub use search::Summary;
+pub use soak_plan::{Fault, Period, SoakPlan};
 
 use crate::event::{Data, Module};
 use crate::random::Random;
@@ -277,9 +280,14 @@ impl<A: Module, H: Data> Simulation<A, H> {
     ///
     /// See [`Simulation::run`].
     pub fn record(&self, seed: u64, events: u64) -> Record<A, H> {
+        self.record_with(seed, events, None)
+    }
+
+    /// Like [`Simulation::record`]. A soak run follows `periods`, if they are given.
+    fn record_with(&self, seed: u64, events: u64, periods: Option<&[Period]>) -> Record<A, H> {
         self.in_scope(|| match self.plan(seed).0 {
             Plan::Timed(conditions) => self.record_timed(&conditions, seed, events),
-            Plan::Stepwise(random) => self.record_stepwise(random, seed, events),
+            Plan::Stepwise(random) => self.record_stepwise(random, seed, events, periods),
         })
     }
 
@@ -313,7 +321,7 @@ impl<A: Module, H: Data> Simulation<A, H> {
                 // Only a recording finds the message. If the system is not deterministic, it may miss the panic.
                 if run.violated() == Some(NO_PANIC)
                     && run.panic.is_none()
-                    && let Ok(record) = caught(|| self.record_stepwise(random, seed, events))
+                    && let Ok(record) = caught(|| self.record_stepwise(random, seed, events, runner.periods.as_deref()))
                     && record.run.violated() == Some(NO_PANIC)
                 {
                     return record.run;
@@ -336,10 +344,11 @@ impl<A: Module, H: Data> Simulation<A, H> {
         Record { run, steps, state, system, batches }
     }
 
-    fn record_stepwise(&self, random: Random, seed: u64, events: u64) -> Record<A, H> {
+    fn record_stepwise(&self, random: Random, seed: u64, events: u64, periods: Option<&[Period]>) -> Record<A, H> {
         let system = self.system.clone();
         let mut runner = Runner::new(self.erased(), self.judging, self.conditions.as_ref());
         runner.steps = Some(Vec::new());
+        runner.periods = periods.map(<[Period]>::to_vec);
         let run = runner.run(seed, random, events, &[]);
         let steps: Vec<Action<A>> = runner.steps.iter().flatten().map(|step| step.map(&shared, &typed_local)).collect();
         let mut state = system.rules.initial(&mut Plain(&system));

@@ -1,7 +1,7 @@
 //! Searches: many runs, until one violates a property.
 
 use super::swarm::Plan;
-use super::{End, Failure, Simulation};
+use super::{End, Failure, Period, Simulation, SoakPlan};
 use crate::event::{Data, Module};
 
 /// The summary of a search that found no violation.
@@ -51,23 +51,51 @@ impl<A: Module, H: Data> Simulation<A, H> {
         seeds: impl IntoIterator<Item = u64>,
         events: u64,
     ) -> Result<Summary, Box<Failure<A, H>>> {
-        let mut seeds = seeds.into_iter();
-        self.in_scope(|| self.search_all(&mut seeds, events))
+        let mut runs = seeds.into_iter().map(|seed| (seed, None));
+        self.in_scope(|| self.search_all(&mut runs, events))
     }
 
-    fn search_all(&self, seeds: &mut dyn Iterator<Item = u64>, events: u64) -> Result<Summary, Box<Failure<A, H>>> {
+    /// Like [`search_seeds`](Simulation::search_seeds), but each run of a soak system follows a plan. It takes the next
+    /// plan only after the previous run has passed.
+    ///
+    /// # Errors
+    ///
+    /// Returns the first run that violates a property.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the system is not a soak system, or if the simulation has conditions, a schedule or a request
+    /// generator.
+    pub fn search_plans(
+        &self,
+        plans: impl IntoIterator<Item = SoakPlan>,
+        events: u64,
+    ) -> Result<Summary, Box<Failure<A, H>>> {
+        assert!(self.system.rules.soak, "a plan needs a soak system: call `System::soak`");
+        let is_default = self.conditions.is_none() && self.requests.is_none();
+        assert!(is_default, "a plan replaces conditions, a schedule and a request generator: remove them");
+        let mut runs = plans.into_iter().map(|plan| (plan.seed, Some(plan.periods)));
+        self.in_scope(|| self.search_all(&mut runs, events))
+    }
+
+    fn search_all(
+        &self,
+        runs: &mut dyn Iterator<Item = (u64, Option<Vec<Period>>)>,
+        events: u64,
+    ) -> Result<Summary, Box<Failure<A, H>>> {
         let unchecked = self.behaviour().claims().iter().map(|claim| claim.name).collect();
         let mut summary = Summary { unchecked, ..Summary::default() };
         let mut runner = self.runner();
         while summary.events < events
-            && let Some(seed) = seeds.next()
+            && let Some((seed, periods)) = runs.next()
         {
+            runner.periods = periods;
             let (plan, length) = self.plan(seed);
             let is_soak = self.system.rules.soak && matches!(plan, Plan::Stepwise(_));
             let length = if is_soak { length } else { length.min(events - summary.events) };
             let run = self.follow(plan, &mut runner, seed, length, &summary.reached);
             if let Some(property) = run.violated() {
-                return Err(Box::new(Failure::new(self, property, run, summary)));
+                return Err(Box::new(Failure::new(self, property, run, summary, runner.periods.as_deref())));
             }
             summary.runs += 1;
             // A run without events counts as one event, so that the search ends.

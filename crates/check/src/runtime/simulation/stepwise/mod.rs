@@ -20,7 +20,7 @@ pub(super) use goals::SCRIPTS_FINISH;
 use super::application::AnyApplication;
 use super::obligation::Reach;
 use super::swarm::is_branching;
-use super::{Conditions, Counts, End, Judging, RUN_EVENTS, Run};
+use super::{Conditions, Counts, End, Judging, Period, RUN_EVENTS, Run};
 use crate::random::Random;
 use crate::system::{
     AnyData, Behaviour, Cells, Claimed, Duty, Enabled, Kind, MESSAGES_MAX, NO_PANIC, Reads, Rules, Standing, Step,
@@ -58,6 +58,8 @@ pub(super) struct Runner<'a> {
     pub steps: Option<Vec<ErasedStep>>,
     /// The source of requests in a soak run without scripts.
     pub application: Option<&'a mut dyn AnyApplication>,
+    /// The periods of a soak run, unless its seed draws them.
+    pub periods: Option<Vec<Period>>,
 }
 
 /// A run in progress.
@@ -84,7 +86,18 @@ impl<'a> Runner<'a> {
     pub fn new(system: &'a dyn Behaviour, judging: Judging, rates: Option<&'a Conditions>) -> Self {
         let (claims, bounds, interval) = (system.claims(), system.cuts(), judging.interval().into());
         let (rules, cache) = (system.rules(), Cache::new(system));
-        Runner { rules, cache, claims, bounds, interval, rates, attainable: Vec::new(), steps: None, application: None }
+        Runner {
+            rules,
+            cache,
+            claims,
+            bounds,
+            interval,
+            rates,
+            attainable: Vec::new(),
+            steps: None,
+            application: None,
+            periods: None,
+        }
     }
 
     /// Makes the run of `seed`, of at most `events` steps. The `sometimes` properties in `reached` are not checked.

@@ -9,9 +9,9 @@ use super::strategy::Strategy;
 use super::targeting::Targeting;
 use super::{Candidate, Progress, Runner};
 use crate::random::Random;
-use crate::runtime::simulation::End;
 use crate::runtime::simulation::obligation::Reach;
 use crate::runtime::simulation::swarm::among;
+use crate::runtime::simulation::{End, Fault, Period};
 use crate::system::{Cells, Kind, NO_PANIC, Standing, Step};
 
 /// The number of steps without a fault or a request after which an unmet goal is a violation.
@@ -57,6 +57,10 @@ struct Injector {
     backoff: usize,
     /// The paused processes, each with the step at which it continues.
     paused: Vec<(usize, u64)>,
+    /// The periods of a plan that have not begun, last first.
+    planned: Vec<Period>,
+    /// The number of requests that each process may still make in this period, if a plan limits them.
+    requests: Option<Vec<usize>>,
 }
 
 impl Injector {
@@ -71,15 +75,59 @@ impl Injector {
             targeting: Targeting::new(&mut random),
             backoff: among(&mut random, &[1, 32, 128]),
             paused: Vec::new(),
+            planned: Vec::new(),
+            requests: None,
             random,
+        }
+    }
+
+    /// Replaces the drawn periods by those of a plan.
+    fn follow(&mut self, periods: &[Period]) {
+        self.planned = periods.iter().rev().cloned().collect();
+        self.end_period(0);
+    }
+
+    /// Sets the end of the current period. The faults end there too, unless planned periods remain.
+    fn end_period(&mut self, step: u64) {
+        self.period_end = step;
+        self.end = self.planned.iter().fold(step, |end, period| end.saturating_add(period.steps));
+    }
+
+    /// Begins a planned period at step `now`.
+    fn begin(&mut self, now: u64, period: Period) {
+        self.end_period(now.saturating_add(period.steps));
+        // A period keeps its random numbers when shrinking removes or shortens an earlier one.
+        self.random = Random::new(period.seed);
+        self.requests = period.requests;
+        self.targeting.interval = 0;
+        for (fault, interval) in period.faults {
+            let class = match fault {
+                Fault::Crash => Class::Stop,
+                Fault::Restart => Class::Crash,
+                Fault::Corruption => Class::Corruption,
+                Fault::Lie => Class::Lie,
+                Fault::Partition => Class::Partition,
+                Fault::Loss => Class::Loss,
+                Fault::Duplication => Class::Duplication,
+                Fault::Targeted => {
+                    self.targeting.interval = interval;
+                    continue;
+                }
+            };
+            self.intervals.push((class, interval));
         }
     }
 
     /// Begins a period at step `now`, and returns its scheduler.
     fn next_period(&mut self, now: u64, processes: usize) -> Scheduler {
-        let random = &mut self.random;
         self.intervals.clear();
-        let strategy = if now < self.end {
+        let strategy = if now < self.end
+            && let Some(period) = self.planned.pop()
+        {
+            self.begin(now, period);
+            Strategy::for_soak(&mut self.random)
+        } else if now < self.end {
+            let random = &mut self.random;
             self.period_end = self.end.min(now + among(random, &[25, 50, 100, 200]));
             let faults = INTERVALS.iter().filter(|(class, _)| *class != Class::Stop || self.has_permanent_crashes);
             if random.below(self.calmness) == 0 {
@@ -89,18 +137,27 @@ impl Injector {
         } else {
             (self.period_end, self.targeting, self.backoff) = (u64::MAX, Targeting::default(), 1);
             self.paused.clear();
+            self.requests = None;
             Strategy::fair()
         };
-        Scheduler::new(strategy, Random::new(random.next_number()), processes)
+        Scheduler::new(strategy, Random::new(self.random.next_number()), processes)
     }
 
     fn holds(&self, event: &Event) -> bool {
         let is_paused = || self.paused.iter().any(|(process, _)| Some(*process) == event.process);
-        self.targeting.holds(event) || (event.class == Class::Request && is_paused())
+        let is_spent = |limits: &[usize]| event.process.and_then(|id| limits.get(id)).is_none_or(|left| *left == 0);
+        let must_wait = || is_paused() || self.requests.as_deref().is_some_and(is_spent);
+        self.targeting.holds(event) || (event.class == Class::Request && must_wait())
     }
 
-    /// Updates the pauses after step `now`.
+    /// Updates the pauses and the limits on requests after step `now`.
     fn pace(&mut self, now: u64, step: &Candidate<'_>, is_request: bool) {
+        if let (Step::Act { process, .. }, Some(limits), true) = (&step.step, &mut self.requests, is_request)
+            && let Some(left) = limits.get_mut(usize::from(*process))
+        {
+            // A targeted request does not wait for the limit.
+            *left = left.saturating_sub(1);
+        }
         if let (Step::Act { process, .. }, Some((outcomes, which)), true) = (&step.step, &step.reaction, is_request)
             && outcomes[*which].sent.is_empty()
         {
@@ -127,6 +184,9 @@ impl<'a> Runner<'a> {
     /// Takes steps until the goals are met after the faults. Fails with the message of a property's panic.
     pub(super) fn soak(&mut self, progress: &mut Progress<'a>, random: Random, limit: u64) -> Result<End, String> {
         let mut injector = Injector::new(random);
+        if let Some(periods) = &self.periods {
+            injector.follow(periods);
+        }
         // Such a property may rely on the last messages of a crashed process.
         injector.drops_last_messages &= self.claims.iter().all(|claim| claim.kind != Kind::AlwaysPossibly);
         let (end, missed) = self.pursue(progress, injector, limit)?;
@@ -218,8 +278,10 @@ impl<'a> Runner<'a> {
             } else if now < injector.end {
                 idle_polls += 1;
                 let waits = is_busy && idle_polls < IDLE_POLLS;
-                if is_over || !(injector.paused.pop().is_some() || injector.targeting.release() || waits) {
+                if is_over {
                     (injector.end, injector.period_end) = (now, now);
+                } else if !(injector.paused.pop().is_some() || injector.targeting.release() || waits) {
+                    injector.end_period(now);
                 }
             } else if !has_work {
                 if !is_over {

@@ -69,8 +69,8 @@ enum Due {
 pub(super) struct Targeting {
     /// The actions of this run.
     actions: Vec<Action>,
-    /// The mean number of steps between two actions on one kind of message.
-    interval: usize,
+    /// The mean number of steps between two actions on one kind of message. With 0, no new action begins.
+    pub interval: usize,
     /// How often a message of each kind was sent or delivered.
     counts: Map<u64, u64>,
     delayed: Vec<Delayed>,
@@ -115,7 +115,9 @@ impl Targeting {
         cache: &mut Cache<'_>,
     ) {
         self.due = None;
-        if let Some((outcomes, which)) = step.reaction.as_ref().filter(|_| !self.actions.is_empty()) {
+        if let Some((outcomes, which)) =
+            step.reaction.as_ref().filter(|_| !self.actions.is_empty() && self.interval > 0)
+        {
             if let Some(received) =
                 step.step.envelope().filter(|message| self.selects(random, now, kind(message.value())))
             {
