@@ -9,13 +9,15 @@ use property::Counterexample;
 use std::sync::atomic::AtomicBool;
 use synod::runtime::simulation::SoakPlan;
 use synod::system::{AnySystem, Kind};
-use synod_testkit::soak::BRIEF_EVENTS;
 use synod_testkit::{Algorithm, Explorable};
+
+/// The number of events after which the property test of a system begins no further run.
+const PLANNED_EVENTS: u64 = 5_000;
 
 /// Runs generated plans. `SYNOD_SEED` sets the first seed, and `SYNOD_EVENTS` the events of each system.
 pub fn with_plans(algorithm: &Algorithm) {
     let first = setting("SYNOD_SEED", 1);
-    let events = setting("SYNOD_EVENTS", BRIEF_EVENTS);
+    let events = setting("SYNOD_EVENTS", PLANNED_EVENTS);
     for (name, system) in systems(algorithm) {
         let search = property::search(system, first, events);
         let summary = search.unwrap_or_else(|counterexample| panic!("{name}: {}", report(algorithm, &counterexample)));

@@ -2,7 +2,7 @@
 
 use super::plans::plans;
 use proptest::strategy::{Strategy, ValueTree};
-use proptest::test_runner::{Config, RngSeed, TestCaseError, TestRunner};
+use proptest::test_runner::{Config, RngAlgorithm, RngSeed, TestCaseError, TestRunner};
 use std::cell::{Cell, RefCell};
 use synod::runtime::simulation::{Failure, Shrunk, Simulation, SoakPlan, Summary};
 use synod::system::{AnyActor, AnyData, AnySystem, Kind};
@@ -35,8 +35,15 @@ pub fn search(system: &AnySystem, first: u64, events: u64) -> Result<Summary, Bo
 }
 
 fn runner(seed: u64) -> TestRunner {
-    let rng_seed = RngSeed::Fixed(seed);
-    TestRunner::new(Config { rng_seed, failure_persistence: None, max_shrink_iters: 100_000, ..Config::default() })
+    TestRunner::new(Config {
+        rng_seed: RngSeed::Fixed(seed),
+        // Unoptimized, the default generator takes longer than the runs of a small system.
+        rng_algorithm: RngAlgorithm::XorShift,
+        failure_persistence: None,
+        // `SHRINK_EVENTS` is the limit that matters.
+        max_shrink_iters: 100_000,
+        ..Config::default()
+    })
 }
 
 /// Shrinks the plan with proptest, and then removes single steps from its run.

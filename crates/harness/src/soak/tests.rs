@@ -10,9 +10,9 @@ use synod::stateright::actor::{Actor, Id, Out};
 use synod::system::{AnySystem, Network, Script, System};
 use synod_testkit::{Algorithm, soak};
 
-const NUMBERS: u8 = 10;
+const SENDERS: usize = 12;
 
-/// Processes 1 and 2 send numbers to process 0, which appends them to its log. They never retransmit.
+/// Sends each requested number to process 0, which appends it to its log. It never retransmits.
 #[derive(Clone)]
 struct Appender {
     deduplicates: bool,
@@ -39,16 +39,12 @@ impl Actor for Appender {
 }
 
 fn system(deduplicates: bool, network: Network) -> AnySystem {
-    System::new(vec![Appender { deduplicates }; 3])
-        .network(network)
-        .script(1, Script::at_any_time(0..NUMBERS))
-        .script(2, Script::at_any_time(NUMBERS..2 * NUMBERS))
+    let system = System::new(vec![Appender { deduplicates }; SENDERS + 1]).network(network);
+    soak::scripted(system, |id| Script::at_any_time((id > 0).then_some(id as u8)))
         .always("no duplication")
         .processes(|all| all.states().all(|(_, log)| (0..log.len()).all(|at| !log[..at].contains(&log[at]))))
         .finally("reliable delivery")
-        .processes(|all| all.states().any(|(_, log)| log.len() >= usize::from(2 * NUMBERS)))
-        .sometimes("process 1 makes a second request before process 2 is heard")
-        .processes(|all| all.states().any(|(_, log)| log.len() == 2 && log.iter().all(|number| *number < NUMBERS)))
+        .processes(|all| all.states().any(|(_, log)| log.len() >= SENDERS))
         .soak()
         .into()
 }
@@ -68,28 +64,15 @@ fn a_correct_actor_completes_every_plan() {
     assert!(summary.runs > 10 && summary.rests == summary.runs && summary.unchecked.is_empty(), "{summary:?}");
 }
 
-/// Returns the kinds of the steps of a counterexample.
-fn steps(counterexample: &Counterexample) -> Vec<&'static str> {
-    counterexample.run.trace.iter().flat_map(|trace| &trace.steps).map(|step| step.kind).collect()
-}
-
 #[test]
 fn a_safety_violation_shrinks_to_its_minimal_schedule() {
-    let found = counterexample(&system(false, soak::duplicating()), 1);
-    assert_eq!(found.run.property, "no duplication");
-    assert_eq!(periods(&found.plan), ["2 steps, at most [0, 0, 1] requests, Duplication 1 in 8"]);
-    assert_eq!(steps(&found), ["request", "duplicate", "deliver"]);
-}
-
-#[test]
-fn a_safety_violation_keeps_one_period_and_one_fault_from_any_seed() {
     let system = system(false, soak::duplicating());
-    for seed in (100..=1_000).step_by(100) {
-        let found = counterexample(&system, seed);
-        assert_eq!(periods(&found.plan).len(), 1, "{}", found.plan);
-        // The duplicated number may be a later one of its script, which needs the requests before it.
-        let others = Vec::from_iter(steps(&found).into_iter().filter(|kind| *kind != "request"));
-        assert_eq!(others, ["duplicate", "deliver"], "{}", found.run);
+    for seed in (1..1_000).step_by(100) {
+        let Counterexample { plan, run, .. } = counterexample(&system, seed);
+        assert_eq!(run.property, "no duplication");
+        assert_eq!(periods(&plan).len(), 1, "{plan}");
+        let steps = Vec::from_iter(run.trace.iter().flat_map(|trace| &trace.steps).map(|step| step.kind));
+        assert!(matches!(steps[..], ["request", "duplicate", "deliver" | "duplicate"]), "{run}");
     }
 }
 
@@ -138,7 +121,12 @@ fn a_run_has_only_the_faults_of_its_plan() {
 
 #[test]
 fn a_period_limits_the_requests_of_each_process() {
-    let simulation = system(true, Network::unordered()).simulation().unwrap();
+    let system = System::new(vec![Appender { deduplicates: true }; 3])
+        .script(1, Script::at_any_time([1, 2]))
+        .script(2, Script::at_any_time([3]))
+        .sometimes("process 1 is heard twice before process 2")
+        .processes(|all| all.states().any(|(_, log)| log.len() == 2 && !log.contains(&3)));
+    let simulation = AnySystem::from(system.soak()).simulation().unwrap();
     let is_reached = |limits: &[usize]| {
         let plan = |seed| SoakPlan::new(seed, vec![Period::new(seed, 100).requests(limits.to_vec())]);
         !simulation.search_plans((0..20).map(plan), u64::MAX).unwrap().reached.is_empty()
