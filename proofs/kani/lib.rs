@@ -39,8 +39,9 @@
 //! Kani also checks for undefined behavior and arithmetic overflow. Here, overflow is detected because the tests are
 //! built with overflow checks; undefined behavior is not detected.
 //!
-//! Kani reports every cover that is unreachable. Here, a cover is known only once a run reaches it, so an unreachable one
-//! goes unnoticed if the harness satisfies another. Put the condition into the cover, rather than the cover into a branch.
+//! Kani reports every cover that is unreachable. Here, a cover is known only once a run reaches it, so an unreachable
+//! one goes unnoticed if the harness satisfies another. Put the condition into the cover, rather than the cover into a
+//! branch.
 
 mod arbitrary;
 mod domain;
