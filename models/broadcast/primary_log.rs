@@ -1,6 +1,6 @@
 //! The properties and refinement mappings that Viewstamped Replication and Zab share.
 
-use crate::line::Line;
+use crate::line::{Causality, Line};
 use crate::{Broadcasting, Payload};
 use stateright::actor::Id;
 use std::fmt::Debug;
@@ -35,19 +35,36 @@ pub fn timeout(id: usize) -> Range<Duration> {
 /// Returns the log with which a process would take part in a change of primary, and the view or epoch of that log.
 pub type Candidate<A> = fn(&Process<A>) -> Option<(u64, &Log<Payload>)>;
 
-/// Builds a system with the safety properties, in which process `p` broadcasts the increasing `scripts[p]`.
-pub fn system<A: Broadcasting>(actors: Vec<A>, scripts: &[&[Payload]], candidate: Candidate<A>) -> System<A, Line> {
-    let first = Line::new(actors.len());
+const COMPLETENESS: &str = "the best log of any majority has all delivered messages";
+
+/// Builds a system with the safety properties, in which process `p` broadcasts the increasing `scripts[p]`. They
+/// include no creation and causal order if the history `first` records causality.
+pub fn system<A: Broadcasting>(
+    actors: Vec<A>,
+    first: Line,
+    scripts: &[&[Payload]],
+    candidate: Candidate<A>,
+) -> System<A, Line> {
+    let is_causal = first.causality.is_some();
     let mut system = System::new(actors).observing(first, |line, seen| line.observe(seen, Ok));
     for (id, script) in scripts.iter().enumerate() {
         system = system.script(id, Script::at_any_time(script.iter().copied().map(Broadcast)));
+    }
+    if is_causal {
+        system = system
+            .always("no creation")
+            .history(|line| line.causality.as_ref().is_some_and(|causality| !causality.has_creation))
+            .always("causal order")
+            .history(|line| line.causality.as_ref().is_some_and(|causality| !causality.is_violated))
+            .sometimes("a reply is delivered")
+            .history(|line| line.causality.as_ref().is_some_and(Causality::has_reply));
     }
     system
         .always("total order")
         .history(|line| !line.is_broken)
         .always("FIFO order, without duplicates")
         .history(is_fifo)
-        .always("the best log of any majority has all delivered messages")
+        .always(COMPLETENESS)
         .everything(move |view| {
             let mut logs = Vec::new();
             view.processes.iter().for_each(|(_, process)| logs.extend(candidate(process)));
@@ -55,6 +72,12 @@ pub fn system<A: Broadcasting>(actors: Vec<A>, scripts: &[&[Payload]], candidate
         })
         .sometimes("a message is delivered")
         .history(|line| !line.messages.is_empty())
+}
+
+/// Removes the properties of the total order. With FIFO order they imply causal order, so a mutant would violate them
+/// first, and could not show that the check of causal order works.
+pub fn without_total_order<A: Broadcasting>(system: System<A, Line>) -> System<A, Line> {
+    system.without_property("total order").without_property(COMPLETENESS)
 }
 
 fn is_fifo(line: &Line) -> bool {

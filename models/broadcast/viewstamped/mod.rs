@@ -5,7 +5,7 @@ mod steps;
 
 use crate::Payload;
 use crate::line::Line;
-use crate::primary_log::{self, HEARTBEAT, LIVENESS, SLOW_SENDER, SYNCHRONOUS, live, timeout};
+use crate::primary_log::{self, HEARTBEAT, LIVENESS, SLOW_SENDER, SYNCHRONOUS, live, timeout, without_total_order};
 use synod::broadcast::viewstamped::{Body, State, Timer, Viewstamped};
 use synod::system::{Faults, Network, Parameter, System};
 use synod_testkit::live::any_network;
@@ -35,8 +35,10 @@ const REPLICAS: Parameter = Parameter::new("replicas", 3, 3..=7);
 systems! {
     /// two replicas broadcast in the first view, with loss and duplication; no timer fires
     two_senders: resizable(541, [REPLICAS], |[n]| first_view(n, &[&[1], &[2]]));
+    /// as `two_senders`, with one heartbeat; checks no creation and causal order instead of total order
+    causal_order: verified(14_933, causal_order());
     /// the old and the new primary each broadcast around a view change, with loss and duplication
-    view_change: resizable(12_069, [REPLICAS], |[n]| two_views(n, &[&[1], &[2]]));
+    view_change: resizable(12_868, [REPLICAS], |[n]| with_view_change(causal(n, &[&[1], &[2]])));
     /// two view changes without forwarded requests; the first primary is cut off until the last view, with a long log
     two_view_changes: verified(2_478, two_view_changes());
     /// an entry of view 0 is committed in view 2, and must then outrank an entry of view 1, as in Raft's figure 8
@@ -73,7 +75,11 @@ fn first_view(n: usize, scripts: &[&[Payload]]) -> Model {
 }
 
 fn two_views(n: usize, scripts: &[&[Payload]]) -> Model {
-    safe(n, scripts).filter_timers("only the view timer of p1 fires", |id, timer| (id, *timer) == (1, Timer::View))
+    with_view_change(safe(n, scripts))
+}
+
+fn with_view_change(system: Model) -> Model {
+    system.filter_timers("only the view timer of p1 fires", |id, timer| (id, *timer) == (1, Timer::View))
 }
 
 fn group(n: usize) -> Vec<Actor> {
@@ -88,7 +94,11 @@ fn group(n: usize) -> Vec<Actor> {
 }
 
 fn guarantees(n: usize, scripts: &[&[Payload]]) -> Model {
-    primary_log::system(group(n), scripts, |process| {
+    observed(Line::new(n), scripts)
+}
+
+fn observed(first: Line, scripts: &[&[Payload]]) -> Model {
+    primary_log::system(group(first.places.len()), first, scripts, |process| {
         process.state().filter(|state| !state.is_recovering()).map(|state| (state.last_normal, &state.log))
     })
     .durable(|state, saved| saved == Some(&state.durable))
@@ -106,8 +116,19 @@ fn safe(n: usize, scripts: &[&[Payload]]) -> Model {
     guarantees(n, scripts).network(any_network()).firings(1)
 }
 
+/// Like [`safe`], and also checks no creation and causal order.
+fn causal(n: usize, scripts: &[&[Payload]]) -> Model {
+    observed(Line::with_causality(n), scripts).network(any_network()).firings(1)
+}
+
 fn timely(n: usize, scripts: &[&[Payload]]) -> Model {
     live(guarantees(n, scripts)).network(Network::fifo()).timing(SYNCHRONOUS)
+}
+
+/// Without the heartbeat, no backup would learn that a reply is committed.
+fn causal_order() -> Model {
+    without_total_order(causal(3, &[&[1], &[2]]))
+        .filter_timers("only the heartbeat timer of p0 fires", |id, timer| (id, *timer) == (0, Timer::Heartbeat))
 }
 
 fn two_view_changes() -> Model {
@@ -188,7 +209,7 @@ fn no_majority() -> Model {
 }
 
 fn soaked(n: usize, script: &[Payload]) -> Model {
-    soak::restarting(guarantees(n, &vec![script; n]))
+    soak::restarting(observed(Line::with_causality(n), &vec![script; n]))
         .assert_steps(move |step| steps::check(step, n))
         .sometimes("a replica recovers into a later view")
         .processes(|all| all.states().any(|(_, it)| it.durable.incarnation > 0 && it.last_normal > 0))

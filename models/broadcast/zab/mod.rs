@@ -5,9 +5,11 @@ mod steps;
 
 use crate::Payload;
 use crate::line::Line;
-use crate::primary_log::{self, HEARTBEAT, LIVENESS, SLOW_SENDER, SYNCHRONOUS, live, timeout};
-use synod::broadcast::zab::{Body, Timer, Zab};
-use synod::system::{Faults, LocalStep, Network, Parameter, System};
+use crate::primary_log::{
+    self, HEARTBEAT, LIVENESS, Private, SLOW_SENDER, SYNCHRONOUS, live, timeout, without_total_order,
+};
+use synod::broadcast::zab::{Body, State, Timer, Zab};
+use synod::system::{Faults, Network, Parameter, Processes, System};
 use synod_testkit::live::any_network;
 use synod_testkit::view::Picture;
 use synod_testkit::{Algorithm, soak};
@@ -39,14 +41,16 @@ systems! {
     two_senders: resizable(2_866, [PROCESSES], |[n]| first_epoch(safe(n, &[&[1], &[2]])));
     /// as `two_senders`, and one process restarts
     two_senders_with_restart: verified(34_308, first_epoch(safe(3, &[&[1], &[2]])).crash_recovery(1));
+    /// as `two_senders`, checking no creation and causal order instead of total order
+    causal_order: verified(3_771, without_total_order(first_epoch(causal(3, &[&[1], &[2]]))));
     /// two processes that cannot reach each other compete for the third, and each broadcasts
-    two_leaders: verified(1_560, rivals(safe(3, &[&[1], &[2]])));
+    two_leaders: verified(1_560, two_leaders());
     /// the first leader makes two proposals that reach no follower, and leads again after a second leader
     three_epochs: verified(98_580, three_epochs());
     /// a proposal of epoch 1 is committed in epoch 3, and must then outrank one of epoch 2, as in Raft's figure 8
     four_epochs: verified(94_677, four_epochs());
     /// two processes broadcast, either restarts, and either may lead
-    recovers: verified(8_226, elections(safe(2, &[&[1], &[2]])).crash_recovery(1));
+    recovers: verified(12_172, elections(causal(2, &[&[1], &[2]])).crash_recovery(1));
     /// liveness: a follower broadcasts, and the leader may crash; messages are timely
     crash_liveness: verified(8_247, timely(3, &[&[], &[1]]).crash_stop(Faults::at_most(1).among([0])));
     /// liveness: a single process broadcasts before and after it restarts
@@ -88,7 +92,11 @@ fn group(n: usize) -> Vec<Actor> {
 }
 
 fn guarantees(n: usize, scripts: &[&[Payload]]) -> Model {
-    primary_log::system(group(n), scripts, |process| {
+    observed(Line::new(n), scripts)
+}
+
+fn observed(first: Line, scripts: &[&[Payload]]) -> Model {
+    primary_log::system(group(first.places.len()), first, scripts, |process| {
         process.storage.as_ref().map(|saved| (saved.accepted, &saved.history))
     })
     .durable(|state, saved| saved == Some(&state.durable))
@@ -103,23 +111,56 @@ fn guarantees(n: usize, scripts: &[&[Payload]]) -> Model {
             })
         })
     })
-    .assert_steps(primary_integrity)
+    .always("primary integrity")
+    .processes(has_primary_integrity)
 }
 
-fn primary_integrity(step: &LocalStep<'_, Actor>) {
-    let state = step.after();
-    if step.sent().any(|(_, message)| matches!(message.body, Body::Propose { .. })) {
-        let next = state.durable.history.term_at(state.delivered() + 1);
-        assert_eq!(next, Some(state.durable.promised), "primary integrity: earlier epochs must be delivered first");
-    }
+/// Returns `true` if each leader that has proposed has delivered all proposals of earlier epochs that are in its
+/// history or that any process has delivered. A later delivery of another one violates this in a later state.
+fn has_primary_integrity(all: Processes<'_, Actor>) -> bool {
+    all.states().filter(|(_, state)| has_current_proposal(state)).all(|(_, state)| {
+        let history = &state.durable.history;
+        let is_earlier = |epoch: Option<u64>| epoch.is_some_and(|epoch| epoch < state.durable.promised);
+        // Epochs never decrease in a history, so the first proposal that the leader lacks is the earliest.
+        let is_behind = |other: &State<Payload>| {
+            let shared = history.agrees_up_to(&other.durable.history).min(state.delivered());
+            other.delivered() > shared && is_earlier(other.durable.history.term_at(shared + 1))
+        };
+        let lacks_one = is_earlier(history.term_at(state.delivered() + 1)) || all.states().any(|(_, it)| is_behind(it));
+        // The role comes last, because reading it is slow.
+        !(lacks_one && is_leader(state))
+    })
+}
+
+fn has_current_proposal(state: &State<Payload>) -> bool {
+    let last = state.durable.history.last();
+    last.index > 0 && last.term == state.durable.promised
+}
+
+fn is_leader(state: &State<Payload>) -> bool {
+    Private::of(state, "role").role == "Leading"
 }
 
 fn safe(n: usize, scripts: &[&[Payload]]) -> Model {
     guarantees(n, scripts).network(any_network()).firings(1)
 }
 
+/// Like [`safe`], and also checks no creation and causal order.
+fn causal(n: usize, scripts: &[&[Payload]]) -> Model {
+    observed(Line::with_causality(n), scripts).network(any_network()).firings(1)
+}
+
 fn timely(n: usize, scripts: &[&[Payload]]) -> Model {
     live(guarantees(n, scripts)).network(Network::fifo()).timing(SYNCHRONOUS)
+}
+
+fn two_leaders() -> Model {
+    rivals(safe(3, &[&[1], &[2]])).sometimes("a leader proposes after an inherited proposal").processes(|all| {
+        all.states().any(|(_, state)| {
+            let is_inherited = state.durable.history.term_at(1) < Some(state.durable.promised);
+            has_current_proposal(state) && is_inherited && is_leader(state)
+        })
+    })
 }
 
 fn three_epochs() -> Model {
@@ -161,7 +202,7 @@ fn four_epochs() -> Model {
 }
 
 fn soaked(n: usize, script: &[Payload]) -> Model {
-    soak::patching(soak::restarting(live(guarantees(n, &vec![script; n]))))
+    soak::patching(soak::restarting(live(observed(Line::with_causality(n), &vec![script; n]))))
         .crash_stop(n as u8 / 2)
         .assert_steps(move |step| steps::check(step, n))
         .sometimes("a history has several epochs")
