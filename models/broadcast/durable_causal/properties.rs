@@ -96,6 +96,7 @@ impl Incarnations {
 pub fn safety(actors: Vec<Process>, scripts: &[&[Payload]]) -> System<Process, Incarnations> {
     let (nothing, updates) = (vec![BTreeSet::new(); actors.len()], scripts.concat().len());
     let first = Incarnations { delivered: nothing.clone(), ever: nothing, ..Incarnations::default() };
+    let own = Vec::from_iter(scripts.iter().map(|script| script.to_vec()));
     let system = (0..)
         .zip(scripts)
         .fold(System::new(actors), |system, (id, script)| {
@@ -112,6 +113,15 @@ pub fn safety(actors: Vec<Process>, scripts: &[&[Payload]]) -> System<Process, I
                 .states()
                 .map(|(id, _)| usize::from(id))
                 .all(|id| view.history.delivered[id] == view.history.ever[id])
+        })
+        // This includes the state right after a request, when no other process has taken a step.
+        .always("a broadcast never waits")
+        .everything(move |view| {
+            let Incarnations { causes, delivered, .. } = view.history;
+            view.processes.states().map(|(id, _)| usize::from(id)).all(|id| {
+                let mut script = own.get(id).into_iter().flatten();
+                script.all(|update| !causes.contains_key(update) || delivered[id].contains(update))
+            })
         })
         .sometimes("everything arrives")
         .history(move |seen| seen.delivered.iter().all(|delivered| delivered.len() == updates));
