@@ -30,7 +30,8 @@
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.1, slides 105 and 106: consensus and
-//! total order broadcast are equivalent. This module builds the broadcast from consensus.
+//! total order broadcast are equivalent. This module builds the broadcast from consensus. It has no protocol of its
+//! own: every message between processes is Raft's, which `tla/consensus/Raft.tla` specifies.
 //!
 //! **Cost** of a broadcast among n processes: that of one Raft command, 2(n-1) messages and one write at each process.
 //! The leader delivers after one round trip, and a sender that is not the leader two message delays later. The other
