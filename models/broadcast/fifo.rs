@@ -1,17 +1,23 @@
 //! The systems of [`synod::broadcast::fifo`].
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, causal, delivery, happens, runs};
+use crate::logs::{self, Logs};
+use crate::spec::crashed;
 use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::eager::Eager;
 use synod::broadcast::fifo::{Fifo, Numbered};
+use synod::broadcast::uniform::Uniform;
 use synod::broadcast::{Broadcast, Deliver};
-use synod::event::{Data, Module};
+use synod::event::{Data, Module, processes};
 use synod::link::perfect::PerfectLinks;
+use synod::quorum::Majority;
 use synod::stack::{Linked, Stack, linked};
-use synod::system::{Limit, Network, System};
+use synod::system::{Limit, Network, System, View};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::{Conformance, Suite};
+use synod_testkit::conformance::{Conformance, Suite, value::*};
+use synod_testkit::live::any_network;
 use synod_testkit::view::Picture;
+use tla_eval::State;
 
 /// Returns the registry entry for FIFO broadcast.
 pub fn algorithm() -> Algorithm {
@@ -19,7 +25,7 @@ pub fn algorithm() -> Algorithm {
         .family("broadcast")
         .summary("FIFO order over any broadcast: each sender's messages are delivered in the order sent")
         .cases(Systems::all())
-        .conformance("Delivery.tla", suite)
+        .conformance("Fifo.tla", suite)
         .known_as("FIFO broadcast", &["fifo-broadcast"])
         .view(|p| Picture::new("member").rows(p, &["sent=broadcast", "received"]))
 }
@@ -38,6 +44,9 @@ systems! {
     over_best_effort_with_crashes: verified(
         1_124, waits(three_messages(guarantees(over(BestEffort::new(3), 3)).crash_stop(2))),
     );
+    /// three processes over uniform broadcast; one broadcasts twice and any one may crash: uniform agreement is
+    /// preserved
+    over_uniform_broadcast: verified(276, waits(uniformly(guarantees(over(Uniform::new(Majority::new(3)), 3)))));
     /// any message may be duplicated at any time: duplicates are dropped
     message_duplication: verified(105, waits(three_messages(duplicating(guarantees(over(BestEffort::new(3), 3))))));
     /// over perfect links, with one lost message and one duplicate; either process may crash
@@ -58,12 +67,12 @@ systems! {
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    Suite::in_full_view(
-        conformance(vec![process(3); 3], 1, &[&[1, 3], &[2], &[]])
-            .taking(1_163)
-            .besides("what is relayed, and what waits"),
-        conformance(vec![process(4); 4], 1, &[&[1, 3], &[2], &[], &[4]]),
-    )
+    let check = |messages: &[Payload]| {
+        let n = messages.len();
+        Conformance::new("Fifo", "MCFifo", logs::system(over(BestEffort::new(n), n), any_network(), messages), state)
+    };
+    let larger = [3, 2, 0, 1];
+    Suite::in_full_view(check(&[2, 1, 0]).taking(4_014), logs::resized(check(&larger), &larger))
 }
 
 /// Creates one process of a group of `processes`, over eager broadcast.
@@ -118,6 +127,10 @@ fn three_messages<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, D
     happens::everything_arrives(broadcasting(broadcasting(system, 0, [1, 3]), 1, [2]), 3)
 }
 
+fn uniformly<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+    happens::who_delivered_stops(runs::two_messages(super::uniform_agreement(system), 1))
+}
+
 fn duplicating<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.network(Network::unordered().duplication(Limit::Unlimited))
 }
@@ -126,4 +139,33 @@ fn over_lossy_links<A: Broadcasting>(system: System<A, Deliveries>) -> System<A,
     let network = Network::unordered().loss(1).duplication(1).copies(1);
     let system = broadcasting(system.network(network).crash_stop(1), 0, [1, 2]);
     happens::stops(happens::losses(happens::duplications(system, 2), 2))
+}
+
+/// The refinement mapping to `tla/broadcast/Fifo.tla`.
+fn state(view: View<'_, Over<Payload, BestEffort<Numbered<Payload>>>, Logs>) -> State {
+    let msgs = view.messages.iter().map(|sent| {
+        let Numbered { sequence, payload } = sent.message.0;
+        addressed("data", sent, [("seq", number(sequence)), ("message", logs::message(sent.from, payload))])
+    });
+    let (mut next, mut buffer) = (Vec::new(), Vec::new());
+    for (_, receiver) in view.processes.iter() {
+        let (mut expected, mut early) = (Vec::new(), Vec::new());
+        for sender in processes(view.processes.count()) {
+            let received = receiver.state().and_then(|state| state.layer.received.get(&sender));
+            expected.push(number(received.map_or(0, |received| received.next())));
+            for (sequence, payload) in received.iter().flat_map(|received| received.early()) {
+                early.push(record([("seq", number(sequence)), ("message", logs::message(sender, *payload))]));
+            }
+        }
+        next.push(by_process(expected));
+        buffer.push(set(early));
+    }
+    variables([
+        ("msgs", set(msgs)),
+        ("next", by_process(next)),
+        ("buffer", by_process(buffer)),
+        ("asked", view.history.asked()),
+        ("delivered", view.history.delivered()),
+        ("crashed", crashed(&view)),
+    ])
 }

@@ -1,14 +1,18 @@
 //! The systems of [`synod::broadcast::gossip`].
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
+use crate::logs::{self, Logs};
+use crate::spec::crashed;
 use std::collections::BTreeSet;
 use synod::broadcast::gossip::Gossip;
 use synod::event::Data;
 use synod::stack::Linked;
-use synod::system::{Faults, Network, Processes, System};
+use synod::system::{Faults, Network, Processes, System, View};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::{Conformance, Suite};
+use synod_testkit::conformance::{Conformance, Suite, value::*};
+use synod_testkit::live::any_network;
 use synod_testkit::view::Picture;
+use tla_eval::State;
 
 /// Returns the registry entry for gossip (epidemic) broadcast.
 pub fn algorithm() -> Algorithm {
@@ -16,7 +20,7 @@ pub fn algorithm() -> Algorithm {
         .family("broadcast")
         .summary("gossip: new messages are forwarded to random peers, and reach all with a known probability")
         .cases(Systems::all())
-        .conformance("Delivery.tla", suite)
+        .conformance("Gossip.tla", suite)
         .known_as("gossip (epidemic) broadcast", &["epidemic", "probabilistic-broadcast"])
         .view(|p| Picture::new("member").rows(p, &["delivered", "forwarding=telling"]))
 }
@@ -64,10 +68,14 @@ systems! {
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    Suite::in_full_view(
-        conformance(group(3, 1), 1, &[&[1], &[2], &[]]).taking(241).besides("the choice of gossip targets"),
-        conformance(group(4, 2), 2, &[&[1, 3], &[2], &[], &[4]]),
-    )
+    let check = |run, fanout, messages: &[Payload]| {
+        Conformance::new("Gossip", run, logs::system(group(messages.len(), fanout), any_network(), messages), state)
+    };
+    let larger = [2, 1, 0, 1];
+    Suite::new()
+        .exhaustive(check("MCGossip", 1, &[1, 1, 0]).taking(5_471))
+        .exhaustive(check("MCGossipFullFanout", 2, &[1, 0, 0]).taking(511))
+        .sample(logs::resized(check("MCGossipFullFanout", 2, &larger), &larger))
 }
 
 /// Creates one process of a group of `processes`, with a fanout of two.
@@ -125,4 +133,25 @@ fn everyone_delivers<A: Broadcasting>(system: System<A, Deliveries>, least: (u64
     system.with_probability("every correct process delivers the message", least).history(|deliveries: &Deliveries| {
         !deliveries.broadcast.is_empty() && deliveries.delivered_by_the_correct(&deliveries.broadcast)
     })
+}
+
+/// The refinement mapping to `tla/broadcast/Gossip.tla`.
+fn state(view: View<'_, Gossip<Payload>, Logs>) -> State {
+    let msgs = view
+        .messages
+        .iter()
+        .map(|sent| addressed("data", sent, [("message", logs::message(sent.message.sender, sent.message.payload))]));
+    let forwarding = view.processes.iter().map(|(_, process)| {
+        set(process.state().iter().flat_map(|state| state.telling.values()).map(|(message, peers)| {
+            let peers = set(peers.iter().map(|peer| number(usize::from(*peer))));
+            record([("message", logs::message(message.sender, message.payload)), ("peers", peers)])
+        }))
+    });
+    variables([
+        ("msgs", set(msgs)),
+        ("forwarding", by_process(forwarding)),
+        ("asked", view.history.asked()),
+        ("delivered", view.history.delivered()),
+        ("crashed", crashed(&view)),
+    ])
 }

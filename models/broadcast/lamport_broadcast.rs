@@ -1,14 +1,16 @@
 //! The systems of [`synod::broadcast::lamport_broadcast`].
 
-use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
+use super::{Broadcasting, Deliveries, Payload, broadcasting, happens, runs};
+use crate::logs::{self, Logs};
+use crate::spec::crashed;
 use synod::broadcast::lamport_broadcast::{LamportBroadcast, Message, State};
 use synod::event::Data;
 use synod::link::fifo_link::FifoLinks;
 use synod::link::perfect::PerfectLinks;
 use synod::stack::{Linked, linked};
-use synod::system::{Faults, Network, System};
+use synod::system::{Faults, Network, System, View};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::{Conformance, Suite, value::*};
 use synod_testkit::view::Picture;
 
 pub use super::delivery::in_total_order as conformance;
@@ -19,7 +21,7 @@ pub fn algorithm() -> Algorithm {
         .family("broadcast")
         .summary("total order broadcast with Lamport timestamps: leaderless, but every process must be up")
         .cases(Systems::all())
-        .conformance("Delivery.tla", suite)
+        .conformance("LamportBroadcast.tla", suite)
         .known_as("total order broadcast with Lamport timestamps", &["stamped"])
         .view(|p| Picture::new("member").rows(p, &["clock", "clocks of peers=heard", "held back=waiting"]))
 }
@@ -59,14 +61,12 @@ systems! {
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    let asked = |processes, scripts| {
-        let system = delivery::asking(group(processes), Network::fifo(), scripts);
-        delivery::ordered("MCDeliveryTotal", system.crash_stop(1))
+    let check = |messages: &[Payload]| {
+        let system = logs::system(group(messages.len()), Network::fifo(), messages);
+        Conformance::new("LamportBroadcast", "MCLamportBroadcast", system, state)
     };
-    Suite::in_full_view(
-        asked(2, &[&[1, 3], &[2]]).taking(305).besides("the acknowledgements"),
-        asked(3, &[&[1, 3], &[2], &[]]),
-    )
+    let larger = [2, 1, 1];
+    Suite::in_full_view(check(&[2, 1]).taking(555), logs::resized(check(&larger), &larger))
 }
 
 /// Creates one process of a group of `processes`. It requires FIFO links.
@@ -132,4 +132,35 @@ fn soaked() -> System<LamportBroadcast<Payload>, Deliveries> {
     clocks(runs::soak(super::fifo_order(super::totally_ordered_system(group(4))), 1))
         .finally("validity without crashes")
         .history(|seen| !seen.crashed.is_empty() || seen.delivered_by_the_correct(&seen.broadcast))
+}
+
+/// The refinement mapping to `tla/broadcast/LamportBroadcast.tla`.
+fn state(view: View<'_, LamportBroadcast<Payload>, Logs>) -> tla_eval::State {
+    let in_flight = view.messages.iter().filter(|sent| view.processes.get(sent.to).is_up());
+    let msgs = in_flight.map(|sent| {
+        let time = ("time", number(sent.message.time));
+        match sent.message.payload {
+            Some(payload) => addressed("data", sent, [time, ("message", logs::message(sent.from, payload))]),
+            None => addressed("ack", sent, [time]),
+        }
+    });
+    let erased = State { clock: 0, heard: vec![0; view.processes.count()], waiting: Default::default() };
+    let locals = view.processes.iter().map(|(_, process)| {
+        let State { clock, heard, waiting } = process.state().unwrap_or(&erased);
+        let waiting = waiting.iter().map(|(timestamp, payload)| {
+            record([("time", number(timestamp.time)), ("message", logs::message(timestamp.process, *payload))])
+        });
+        record([
+            ("clock", number(*clock)),
+            ("heard", by_process(heard.iter().copied().map(number))),
+            ("waiting", set(waiting)),
+        ])
+    });
+    variables([
+        ("msgs", set(msgs)),
+        ("state", by_process(locals)),
+        ("sent", view.history.sent()),
+        ("delivered", view.history.delivered()),
+        ("crashed", crashed(&view)),
+    ])
 }

@@ -1,16 +1,19 @@
 //! The systems of [`synod::broadcast::sequencer`].
 
-use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
+use super::{Broadcasting, Deliveries, Payload, broadcasting, happens, runs};
+use crate::logs::{self, Logs};
+use crate::spec::crashed;
 use synod::broadcast::sequencer::{Message, Sequencer};
 use synod::event::Data;
 use synod::link::fifo_link::FifoLinks;
 use synod::link::perfect::PerfectLinks;
 use synod::stack::{Linked, linked};
 use synod::stateright::actor::Id;
-use synod::system::{Faults, Network, System};
+use synod::system::{Faults, Network, System, View};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::{Conformance, Suite, value::*};
 use synod_testkit::view::Picture;
+use tla_eval::State;
 
 pub use super::delivery::in_total_order as conformance;
 
@@ -20,7 +23,7 @@ pub fn algorithm() -> Algorithm {
         .family("broadcast")
         .summary("total order broadcast with a fixed sequencer, which numbers every message")
         .cases(Systems::all())
-        .conformance("Delivery.tla", suite)
+        .conformance("Sequencer.tla", suite)
         .known_as("total order broadcast with a fixed sequencer", &["fixed-sequencer"])
         .view(|p| {
             Picture::new(if p.id() == 0 { "sequencer" } else { "member" })
@@ -69,7 +72,14 @@ systems! {
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    delivery::sequenced(group)
+    let check = |run, network, messages: &[Payload]| {
+        Conformance::new("Sequencer", run, logs::system(group(messages.len()), network, messages), state)
+    };
+    let larger = [2, 2, 0, 1];
+    Suite::new()
+        .exhaustive(check("MCSequencer", Network::fifo(), &[1, 2, 0]).taking(2_423))
+        .exhaustive(check("MCSequencerReordering", Network::unordered(), &[1, 2]).taking(1_015))
+        .sample(logs::resized(check("MCSequencerReordering", Network::unordered(), &larger), &larger))
 }
 
 /// Creates one process of a group of `processes`. It requires FIFO links.
@@ -113,4 +123,32 @@ fn three_messages<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, D
 fn over_lossy_links<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let system = broadcasting(system.network(Network::unordered().loss(1).duplication(1).copies(1)), 1, [1, 2]);
     happens::losses(happens::duplications(system, 2), 2)
+}
+
+/// The refinement mapping to `tla/broadcast/Sequencer.tla`.
+fn state(view: View<'_, Sequencer<Payload>, Logs>) -> State {
+    let in_flight = view.messages.iter().filter(|sent| view.processes.get(sent.to).is_up());
+    let msgs = in_flight.map(|sent| match &sent.message {
+        Message::Submitted(payload) => addressed("submit", sent, [("message", logs::message(sent.from, *payload))]),
+        Message::Numbered { number: position, message } => {
+            addressed("numbered", sent, [("number", number(*position)), ("message", logs::delivery(message))])
+        }
+    });
+    let locals = view.processes.iter().map(|(_, process)| {
+        let state = process.state();
+        let early = state.iter().flat_map(|state| state.received.early());
+        let buffer = early.map(|(at, message)| record([("number", number(at)), ("message", logs::delivery(message))]));
+        record([
+            ("numbered", number(state.map_or(0, |state| state.numbered))),
+            ("next", number(state.map_or(0, |state| state.received.next()))),
+            ("buffer", set(buffer)),
+        ])
+    });
+    variables([
+        ("msgs", set(msgs)),
+        ("state", by_process(locals)),
+        ("sent", view.history.sent()),
+        ("delivered", view.history.delivered()),
+        ("crashed", crashed(&view)),
+    ])
 }

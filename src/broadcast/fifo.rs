@@ -34,9 +34,10 @@
 //!
 //! **Deviations.** The source keeps delivered messages forever; here they are removed from the buffer.
 //!
-//! **Checked by** systems of two and three processes over other broadcasts, with crashes, losses and duplicates;
-//! conformance of the deliveries to `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; and mutation
-//! testing. [Counterexamples](crate::counterexamples::fifo) show what it does not guarantee.
+//! **Checked by** systems of two and three processes over best-effort, eager and uniform broadcast, with crashes,
+//! losses and duplicates; conformance of its steps to `tla/broadcast/Fifo.tla`, which refines
+//! `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::fifo) show what it does not guarantee.
 
 #![doc(alias = "FIFO broadcast")]
 

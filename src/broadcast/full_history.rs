@@ -33,9 +33,10 @@
 //! **Bounds.** The history is never trimmed, so the algorithm suits only short runs: on a node, it stops working once
 //! the history exceeds the transport's limit on a message. [`causal`](crate::broadcast::causal) has no such limit.
 //!
-//! **Checked by** systems of two and three processes over best-effort and eager broadcast, with crashes, losses and
-//! duplicates; conformance of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
-//! [Counterexamples](crate::counterexamples::full_history) show what it does not guarantee.
+//! **Checked by** systems of two and three processes over best-effort, eager and uniform broadcast, with crashes,
+//! losses and duplicates; conformance of its steps to `tla/broadcast/FullHistory.tla`, which refines
+//! `tla/broadcast/Delivery.tla`; and mutation testing. [Counterexamples](crate::counterexamples::full_history) show
+//! what it does not guarantee.
 
 #![doc(alias("no-waiting causal broadcast"))]
 

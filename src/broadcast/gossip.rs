@@ -33,8 +33,8 @@
 //! choice has fewer than n outcomes.
 //!
 //! **Checked by** systems of two to four processes, with crashes, losses and duplicates; conformance of its steps to
-//! `tla/broadcast/Delivery.tla`; and mutation testing. [Counterexamples](crate::counterexamples::gossip) show what it
-//! does not guarantee.
+//! `tla/broadcast/Gossip.tla`, which refines `tla/broadcast/Delivery.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::gossip) show what it does not guarantee.
 
 #![doc(alias("epidemic broadcast", "probabilistic broadcast"))]
 

@@ -34,8 +34,8 @@
 //! **Deviations.** The source waits for a later message from every process, so delivery blocks forever if one process
 //! has nothing to broadcast. Here every process acknowledges each message.
 //!
-//! **Checked by** systems of one to three processes, with losses and duplicates below the links; conformance of the
-//! deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
+//! **Checked by** systems of one to three processes, with losses and duplicates below the links; conformance of its
+//! steps to `tla/broadcast/LamportBroadcast.tla`, which refines `tla/broadcast/Delivery.tla`; and mutation testing.
 //! [Counterexamples](crate::counterexamples::lamport_broadcast) show what it does not guarantee.
 
 #![doc(alias("total order broadcast", "Lamport total order"))]

@@ -41,9 +41,9 @@
 //! delivered. That would let a process deliver a message and crash, while all others deliver a different message first.
 //! The next sentence of that source rules this out, and that stronger property holds here.
 //!
-//! **Checked by** systems of two and three processes, with crashes, losses and duplicates; conformance of the
-//! deliveries to `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; and mutation testing.
-//! [Counterexamples](crate::counterexamples::sequencer) show what it does not guarantee.
+//! **Checked by** systems of two and three processes, with crashes, losses and duplicates; conformance of its steps to
+//! `tla/broadcast/Sequencer.tla`, which refines `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; and
+//! mutation testing. [Counterexamples](crate::counterexamples::sequencer) show what it does not guarantee.
 
 #![doc(alias("total order broadcast", "fixed sequencer"))]
 
