@@ -284,7 +284,7 @@ fn rpc(it: Field<'_>) -> Option<String> {
 fn ricart_agrawala(it: Field<'_>) -> Option<String> {
     match it.name() {
         "Ask" => with(it, "time {0}"),
-        "Entered" => bare(it),
+        "Agree" | "Entered" => bare(it),
         _ => common(it),
     }
 }

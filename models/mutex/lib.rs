@@ -7,8 +7,11 @@ use synod::event::Module;
 use synod::mutex::{Indication, LockClient, Place, Request};
 use synod::quorum::ProcessSet;
 use synod::rename::Rename;
+use synod::stateright::actor::Id;
 use synod::system::{Observation, ObservationOf, Script, System, history};
+use synod::time::lamport::Timestamp;
 
+pub mod causality;
 pub mod central;
 pub mod evicting_queue;
 pub mod lamport;
@@ -133,6 +136,25 @@ pub fn cleaned_up<A: Excluding>(system: System<A, Visits>, is_idle: fn(&A::State
     system.finally("no request state remains after all releases").everything(move |view| {
         let is_over = view.history.stopped.is_empty() && view.history.count(Place::Outside) == view.processes.count();
         !is_over || view.processes.states().all(|(_, state)| is_idle(state))
+    })
+}
+
+/// Adds the property that requests are granted in timestamp order: the last entry has the timestamp of the holder's
+/// request as its number, and every waiting request is later. `pending` returns the timestamp of a process's request.
+pub fn in_timestamp_order<A: Excluding>(
+    system: System<A, Visits>,
+    pending: fn(Id, &A::State) -> Option<Timestamp>,
+) -> System<A, Visits> {
+    let is_contended = |visits: &Visits| visits.number.is_some() && visits.count(Place::Waiting) > 0;
+    system.always("timestamp order").given(history(is_contended)).everything(move |view| {
+        view.processes.states().all(|(id, state)| {
+            let number = pending(id, state).map(|request| request.number(view.processes.count()));
+            match view.history.places[usize::from(id)] {
+                Place::Outside => true,
+                Place::Waiting => number > view.history.number,
+                Place::Inside => number == view.history.number,
+            }
+        })
     })
 }
 

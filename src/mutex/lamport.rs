@@ -18,7 +18,8 @@
 //! ```
 //!
 //! **Guarantees** mutual exclusion and increasing fencing tokens. If no process crashes and every holder leaves,
-//! requests are granted in timestamp order, so a request that happened before another is granted first.
+//! requests are granted in timestamp order, so a request that happened before another is granted first. Only the
+//! algorithm's own messages count for happened-before: it cannot see those that the applications exchange.
 //!
 //! **Model**: asynchronous processes and reliable FIFO links, which do not lose or duplicate messages. On other
 //! networks, use `linked(Lamport::new(n), PerfectLinks::new().in_order())`. If links reorder, an acknowledgment can
@@ -33,8 +34,8 @@
 //! process. Nothing is persisted.
 //!
 //! **Deviations.** In the source, a process enters when its own request is the earliest. Here it also waits for all
-//! acknowledgments, because an earlier request may still be in flight. The source's acknowledgments carry a timestamp,
-//! which FIFO links make unnecessary.
+//! acknowledgments, because an earlier request may still be in flight. Every message carries the sender's clock, but
+//! only a request advances it, because only requests are compared.
 //!
 //! **Bad input**: invalid requests are ignored and counted.
 //!
@@ -77,9 +78,15 @@ pub enum Message {
         time: u64,
     },
     /// The sender acknowledges the receiver's request.
-    Acknowledge,
+    Acknowledge {
+        /// The sender's clock.
+        time: u64,
+    },
     /// The sender releases the lock.
-    Release,
+    Release {
+        /// The sender's clock.
+        time: u64,
+    },
 }
 
 /// The state of a process.
@@ -87,7 +94,7 @@ pub enum Message {
 pub struct State {
     /// The status of the local application.
     pub visitor: LockClient,
-    /// The Lamport clock, which counts only requests: the latest time of any request sent or received.
+    /// The Lamport clock, which counts only requests: the latest time of any request in the causal past.
     pub clock: u64,
     /// The known requests that have not been released, in timestamp order.
     pub requests: BTreeSet<Timestamp>,
@@ -126,19 +133,23 @@ impl Actor for Lamport {
             }
             Event::Request(Request::Leave) => {
                 state.requests.retain(|request| request.process != id);
-                out.wire_all(others(self.processes, id), &Message::Release);
+                out.wire_all(others(self.processes, id), &Message::Release { time: state.clock });
                 out.indicate(id, Indication::Left);
             }
             Event::Wire(Message::Ask { time }) => {
                 state.clock = state.clock.max(time);
                 state.requests.insert(Timestamp { time, process: from });
-                out.wire(from, Message::Acknowledge);
+                out.wire(from, Message::Acknowledge { time: state.clock });
             }
-            Event::Wire(Message::Acknowledge) => {
+            Event::Wire(Message::Acknowledge { time }) => {
+                // The sender may know of a request that is still in flight to this process. The next request of this
+                // process happens after that one, so it needs a later time. A release can bring such news too.
+                state.clock = state.clock.max(time);
                 state.acknowledged += 1;
                 self.enter_if_first(id, state, out);
             }
-            Event::Wire(Message::Release) => {
+            Event::Wire(Message::Release { time }) => {
+                state.clock = state.clock.max(time);
                 state.requests.retain(|request| request.process != from);
                 self.enter_if_first(id, state, out);
             }

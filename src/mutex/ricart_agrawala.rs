@@ -19,7 +19,8 @@
 //! ```
 //!
 //! **Guarantees** mutual exclusion and increasing fencing tokens. If no process crashes and every holder leaves,
-//! requests are granted in timestamp order, so a request that happened before another is granted first.
+//! requests are granted in timestamp order, so a request that happened before another is granted first. Only the
+//! algorithm's own messages count for happened-before: it cannot see those that the applications exchange.
 //!
 //! **Model**: asynchronous processes and reliable links, which may reorder messages but not lose or duplicate them. On
 //! other networks, use `linked(RicartAgrawala::new(n), PerfectLinks::new())`. The crash of any process eventually
@@ -33,7 +34,8 @@
 //! deferred replies. Nothing is persisted.
 //!
 //! **Deviations.** The source lets the most recent holder re-enter without sending any message. That is unsafe if it
-//! has since granted another process's request, so here it asks for permission every time.
+//! has since granted another process's request, so here it asks for permission every time. Every message carries the
+//! sender's clock, but only a request advances it, because only requests are compared.
 //!
 //! **Bad input**: invalid requests are ignored and counted.
 //!
@@ -76,7 +78,10 @@ pub enum Message {
         time: u64,
     },
     /// The sender permits the receiver to enter.
-    Agree,
+    Agree {
+        /// The sender's clock.
+        time: u64,
+    },
 }
 
 /// The state of a process.
@@ -84,7 +89,7 @@ pub enum Message {
 pub struct State {
     /// The status of the local application.
     pub visitor: LockClient,
-    /// The Lamport clock, which counts only requests: the latest time of any request sent or received.
+    /// The Lamport clock, which counts only requests: the latest time of any request in the causal past.
     pub clock: u64,
     /// The Lamport time of this process's latest request.
     pub asked: u64,
@@ -124,7 +129,7 @@ impl Actor for RicartAgrawala {
                 self.enter_if_all_agree(id, state, out);
             }
             Event::Request(Request::Leave) => {
-                out.wire_all(std::mem::take(&mut state.waiting), &Message::Agree);
+                out.wire_all(std::mem::take(&mut state.waiting), &Message::Agree { time: state.clock });
                 out.indicate(id, Indication::Left);
             }
             Event::Wire(Message::Ask { time }) => {
@@ -133,10 +138,13 @@ impl Actor for RicartAgrawala {
                 if defers(state.visitor.place, own, Timestamp { time, process: from }) {
                     state.waiting.insert(from);
                 } else {
-                    out.wire(from, Message::Agree);
+                    out.wire(from, Message::Agree { time: state.clock });
                 }
             }
-            Event::Wire(Message::Agree) => {
+            Event::Wire(Message::Agree { time }) => {
+                // The sender may know of a request that is still in flight to this process. The next request of this
+                // process happens after that one, so it needs a later time.
+                state.clock = state.clock.max(time);
                 state.agreed += 1;
                 self.enter_if_all_agree(id, state, out);
             }

@@ -16,7 +16,7 @@ CONSTANTS
 VARIABLES
   place,      \* place[p]: the status of p's application: "outside", "waiting" or "inside"
   requests,   \* requests[p]: the number of requests that p has made
-  clock,      \* clock[p]: the latest time of a request that p has sent or received
+  clock,      \* clock[p]: the latest time of a request in the causal past of p
   queue,      \* queue[p]: the unreleased requests that p knows, as pairs <<time, process>>
   acks,       \* acks[p]: the number of acknowledgments of p's latest request
   link,       \* link[p][q]: the messages in flight from p to q, the oldest first
@@ -44,6 +44,10 @@ Send(links, p, to, m) ==
 
 Taken(p, q, i) == [link EXCEPT ![q][p] = SubSeq(@, 1, i - 1) \o SubSeq(@, i + 1, Len(@))]
 
+\* Every message carries a time, so that a request is later than all requests that happened before it.
+ClockAfter(p, q, i) == IF link[q][p][i].time > clock[p] THEN link[q][p][i].time ELSE clock[p]
+Witness(p, q, i)    == clock' = [clock EXCEPT ![p] = ClockAfter(p, q, i)]
+
 Of(p, known) == {r \in known : r[2] = p}
 
 IsFirst(p, known) == \E r \in Of(p, known) : \A s \in known : r[1] < s[1] \/ (r[1] = s[1] /\ p <= s[2])
@@ -64,28 +68,30 @@ Request(p) ==
 
 Enqueue(p, q, i) ==
   /\ link[q][p][i].type = "ask"
-  /\ clock' = [clock EXCEPT ![p] = IF link[q][p][i].time > @ THEN link[q][p][i].time ELSE @]
+  /\ Witness(p, q, i)
   /\ queue' = [queue EXCEPT ![p] = @ \cup {<<link[q][p][i].time, q>>}]
-  /\ link'  = Send(Taken(p, q, i), p, {q}, [type |-> "acknowledge"])
+  /\ link'  = Send(Taken(p, q, i), p, {q}, [type |-> "acknowledge", time |-> ClockAfter(p, q, i)])
   /\ UNCHANGED <<place, requests, acks, crashed>>
 
 Count(p, q, i) ==
   /\ link[q][p][i].type = "acknowledge"
+  /\ Witness(p, q, i)
   /\ link' = Taken(p, q, i)
   /\ Update(p, queue[p], acks[p] + 1, place[p])
-  /\ UNCHANGED <<requests, clock, crashed>>
+  /\ UNCHANGED <<requests, crashed>>
 
 Dequeue(p, q, i) ==
   /\ link[q][p][i].type = "release"
+  /\ Witness(p, q, i)
   /\ link' = Taken(p, q, i)
   /\ Update(p, queue[p] \ Of(q, queue[p]), acks[p], place[p])
-  /\ UNCHANGED <<requests, clock, crashed>>
+  /\ UNCHANGED <<requests, crashed>>
 
 Leave(p) ==
   /\ place[p] = "inside"
   /\ place' = [place EXCEPT ![p] = "outside"]
   /\ queue' = [queue EXCEPT ![p] = @ \ Of(p, @)]
-  /\ link'  = Send(link, p, Process \ {p}, [type |-> "release"])
+  /\ link'  = Send(link, p, Process \ {p}, [type |-> "release", time |-> clock[p]])
   /\ UNCHANGED <<requests, clock, acks, crashed>>
 
 Crash(p) ==

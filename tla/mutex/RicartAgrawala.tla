@@ -16,7 +16,7 @@ CONSTANTS
 VARIABLES
   place,      \* place[p]: the status of p's application: "outside", "waiting" or "inside"
   requests,   \* requests[p]: the number of requests that p has made
-  clock,      \* clock[p]: the latest time of a request that p has sent or received
+  clock,      \* clock[p]: the latest time of a request in the causal past of p
   asked,      \* asked[p]: the time of p's latest request
   agreed,     \* agreed[p]: the number of replies to that request
   deferred,   \* deferred[p]: the processes to which p replies when it leaves
@@ -41,8 +41,8 @@ Init ==
 -----------------------------------------------------------------------------
 (* The actions *)
 
-Asks(p, time) == {[type |-> "ask", from |-> p, to |-> q, time |-> time] : q \in Live \ {p}}
-Agrees(p, to) == {[type |-> "agree", from |-> p, to |-> q] : q \in to \ crashed}
+Asks(p, time)       == {[type |-> "ask", from |-> p, to |-> q, time |-> time] : q \in Live \ {p}}
+Agrees(p, to, time) == {[type |-> "agree", from |-> p, to |-> q, time |-> time] : q \in to \ crashed}
 
 \* Whether p has a request that precedes the request of q with this time.
 Precedes(p, time, q) == place[p] # "outside" /\ (asked[p] < time \/ (BreaksTies /\ asked[p] = time /\ p < q))
@@ -59,12 +59,14 @@ Request(p) ==
   /\ msgs'     = msgs \cup Asks(p, clock[p] + 1)
   /\ UNCHANGED <<deferred, crashed>>
 
-Witness(m) == clock' = [clock EXCEPT ![m.to] = IF m.time > @ THEN m.time ELSE @]
+\* Every message carries a time, so that a request is later than all requests that happened before it.
+ClockAfter(m) == IF m.time > clock[m.to] THEN m.time ELSE clock[m.to]
+Witness(m)    == clock' = [clock EXCEPT ![m.to] = ClockAfter(m)]
 
 Reply(m) ==
   /\ ~Precedes(m.to, m.time, m.from)
   /\ Witness(m)
-  /\ msgs' = (msgs \ {m}) \cup Agrees(m.to, {m.from})
+  /\ msgs' = (msgs \ {m}) \cup Agrees(m.to, {m.from}, ClockAfter(m))
   /\ UNCHANGED <<place, requests, asked, agreed, deferred, crashed>>
 
 Defer(m) ==
@@ -75,16 +77,17 @@ Defer(m) ==
   /\ UNCHANGED <<place, requests, asked, agreed, crashed>>
 
 Count(m) ==
+  /\ Witness(m)
   /\ agreed' = [agreed EXCEPT ![m.to] = @ + 1]
   /\ place'  = [place EXCEPT ![m.to] = PlaceWith(agreed[m.to] + 1)]
   /\ msgs'   = msgs \ {m}
-  /\ UNCHANGED <<requests, clock, asked, deferred, crashed>>
+  /\ UNCHANGED <<requests, asked, deferred, crashed>>
 
 Leave(p) ==
   /\ place[p] = "inside"
   /\ place'    = [place EXCEPT ![p] = "outside"]
   /\ deferred' = [deferred EXCEPT ![p] = {}]
-  /\ msgs'     = msgs \cup Agrees(p, deferred[p])
+  /\ msgs'     = msgs \cup Agrees(p, deferred[p], clock[p])
   /\ UNCHANGED <<requests, clock, asked, agreed, crashed>>
 
 Crash(p) ==

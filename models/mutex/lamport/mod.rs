@@ -1,6 +1,7 @@
 //! The systems of [`synod::mutex::lamport`].
 
-use super::{Visits, cleaned_up, entry, entry_eventually, runs, system, tracked};
+use super::causality::{self, Traced};
+use super::{Visits, cleaned_up, entry, entry_eventually, in_timestamp_order, runs, system, tracked};
 use synod::mutex::Place;
 use synod::mutex::lamport::{Lamport, State};
 use synod::system::{Faults, Network, System};
@@ -39,11 +40,11 @@ systems! {
     /// any process may crash: mutual exclusion still holds
     crash: verified(636, runs::visits(checked(2), [2, 2]).crash_stop(2));
     /// three processes each enter the critical section
-    three_processes: resizable(7_477, runs::sizes(3, 1), |[n, visits]| {
-        runs::all_visit(entry(checked(n)), visits)
+    three_processes: resizable(10_942, runs::sizes(3, 1), |[n, visits]| {
+        runs::all_visit(entry(ordered(n)), visits)
     });
     /// links reorder messages: expects that an acknowledgment overtakes an earlier request, and two processes enter
-    reordering_breaks_exclusion: violated(55, "mutual exclusion", 6, runs::visits(system(group(2)), [1, 1]));
+    reordering_breaks_exclusion: violated(59, "mutual exclusion", 6, runs::visits(system(group(2)), [1, 1]));
     /// a process crashes outside the critical section: expects that no other process enters
     crash_blocks_entry: violated(
         19, "starvation freedom", 4,
@@ -51,12 +52,16 @@ systems! {
             .crash_stop(Faults::at_most(1).among([2])),
     );
     /// two of three processes enter, one of them twice: the third receives requests out of timestamp order
-    three_processes_repeated_requests: verified(764, runs::visits(entry_eventually(checked(3)), [1, 2, 0]));
+    three_processes_repeated_requests: verified(1_028, runs::visits(entry_eventually(ordered(3)), [1, 2, 0]));
+    /// a process can learn of a request through a third process's reply, and then request the lock again
+    causal_requests: verified(1_244, runs::visits(traced(3), [2, 0, 1]));
+    /// all three processes request the lock, so one can learn of a request through a release
+    causal_requests_of_all: verified(14_571, runs::visits(traced(3), [1, 1, 1]));
     /// four processes enter ten times each, and two may crash
-    soak: soak(runs::soak(checked(4)));
+    soak: soak(runs::soak(ordered(4)));
     /// three processes enter once each, and one may crash: mutual exclusion still holds
     three_processes_crash: resizable(
-        19_687, runs::sizes(3, 1), |[n, visits]| runs::all_visit(checked(n), visits).crash_stop(1),
+        27_871, runs::sizes(3, 1), |[n, visits]| runs::all_visit(ordered(n), visits).crash_stop(1),
     );
 }
 
@@ -87,4 +92,15 @@ fn checked(n: usize) -> System<Lamport, Visits> {
         })
         .always("a clock is not behind a queued request")
         .processes(|all| all.states().all(|(_, state)| state.requests.iter().all(|it| it.time <= state.clock)))
+}
+
+/// Adds timestamp order. It implies mutual exclusion and is violated earlier, so the systems of two processes leave it
+/// out: their counterexamples must end with two holders.
+fn ordered(n: usize) -> System<Lamport, Visits> {
+    in_timestamp_order(checked(n), |id, state| state.requests.iter().copied().find(|request| request.process == id))
+}
+
+/// Returns a system that checks happened-before order.
+fn traced(n: usize) -> System<Traced<Lamport>, Visits> {
+    entry(causality::system(group(n))).network(Network::fifo())
 }

@@ -47,7 +47,7 @@ fn state(view: View<'_, Lamport, Visits>) -> SpecState {
 fn message(message: Message) -> Value {
     match message {
         Message::Ask { time } => record([("type", string("ask")), ("time", number(time))]),
-        Message::Acknowledge => record([("type", string("acknowledge"))]),
-        Message::Release => record([("type", string("release"))]),
+        Message::Acknowledge { time } => record([("type", string("acknowledge")), ("time", number(time))]),
+        Message::Release { time } => record([("type", string("release")), ("time", number(time))]),
     }
 }

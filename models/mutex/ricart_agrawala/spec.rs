@@ -11,7 +11,7 @@ use synod_testkit::conformance::{Conformance, SpecState, Suite, Value};
 /// Returns the checks of conformance to the specifications of the protocol and of the problem.
 pub fn suite() -> Suite {
     let twice = |n| visited(system(group(n)), 2);
-    Suite::in_full_view(conformance(twice(2)).taking(926), conformance(twice(3).crash_stop(0)))
+    Suite::in_full_view(conformance(twice(2)).taking(1_012), conformance(twice(3).crash_stop(0)))
         .sample(conformance(twice(4).crash_stop(1)))
         .sample(problem::conformance(twice(3)))
 }
@@ -43,6 +43,6 @@ fn state(view: View<'_, RicartAgrawala, Visits>) -> SpecState {
 fn message(envelope: &Envelope<Message>) -> Value {
     match envelope.message {
         Message::Ask { time } => addressed("ask", envelope, [("time", number(time))]),
-        Message::Agree => addressed("agree", envelope, []),
+        Message::Agree { time } => addressed("agree", envelope, [("time", number(time))]),
     }
 }

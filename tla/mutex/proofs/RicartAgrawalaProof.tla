@@ -17,8 +17,7 @@ VariableTypes ==
   /\ asked \in [Process -> Nat]
   /\ agreed \in [Process -> Nat]
   /\ deferred \in [Process -> SUBSET Process]
-  /\ msgs \in SUBSET ([type : {"ask"}, from : Process, to : Process, time : Nat]
-                      \cup [type : {"agree"}, from : Process, to : Process])
+  /\ msgs \in SUBSET [type : {"ask", "agree"}, from : Process, to : Process, time : Nat]
   /\ crashed \in SUBSET Process
   /\ rank \in [Process -> [Process -> Process]]
 
@@ -36,7 +35,7 @@ HistoryNext(m) ==
 \* The stages of the latest request of p at q.
 IsSent(p, q)     == [type |-> "ask", from |-> p, to |-> q, time |-> asked[p]] \in msgs
 IsDeferred(p, q) == p \in deferred[q]
-IsGranted(p, q)  == [type |-> "agree", from |-> q, to |-> p] \in msgs
+IsGranted(p, q)  == \E m \in InFlight("agree") : m.from = q /\ m.to = p
 IsCounted(p, q)  == rank[p][q] <= agreed[p]
 
 Permutations ==
@@ -50,6 +49,7 @@ Places ==
 Messages ==
   /\ \A m \in msgs : m.to \in Live
   /\ \A m \in InFlight("ask") : m.from \in Live => m.time = asked[m.from]
+  /\ \A m, other \in InFlight("agree") : m.from = other.from /\ m.to = other.to => m.time = other.time
 
 OneStageAtATime ==
   \A p \in Live, q \in Process :
