@@ -1,5 +1,6 @@
 //! The systems of [`synod::mutex::evicting_queue`].
 
+use super::total_order::{self, Logger};
 use super::{Excluding, Visits, cleaned_up, entry, entry_eventually, runs, script, spec, system, tracked, visiting};
 use synod::broadcast::sequencer::Sequencer;
 use synod::detector::oracle::{CrashNotification, Oracle};
@@ -61,6 +62,10 @@ systems! {
     );
     /// a live process is suspected at any point of two visits: every request is granted or evicted
     eviction_with_repeated_requests: verified(300, evicted_again());
+    /// three processes enter, and one may crash: grants and tokens follow the order that the broadcast delivers
+    grant_order: verified(
+        14_734, runs::visits(logged(3).network(Network::fifo()), [1, 1, 1]).crash_stop(Faults::at_most(1).among([1])),
+    );
     /// five processes enter ten times each; all but the sequencer may crash, and the others continue
     soak: soak(soak::responsive(runs::all_visit(told(group(5)), 10)).crash_stop(Faults::at_most(4).among(1..5)));
 }
@@ -88,6 +93,15 @@ fn erring() -> Vec<Process> {
 fn told(group: Vec<Process>) -> System<Process, Visits> {
     let system = tracked(system(group), |state| state.layer.line.visitor);
     consistent(cleaned_up(system, |state| state.layer.line.queue.is_empty() && state.layer.ended.is_none()))
+}
+
+type Logged = Stack<EvictingQueue, Both<Oracle, Stack<Logger<Message>, Sequencer<Message>>>>;
+
+fn logged(n: usize) -> System<Logged, Visits> {
+    let broadcast = Stack::new(Logger { enter: Message::Enter }, Sequencer::new(n));
+    let system = entry(system(vec![Stack::new(EvictingQueue, Both::new(Oracle::new(), broadcast)); n]));
+    total_order::checked(system, |state| &state.below.second.layer)
+        .crash_notifications(|stopped| Either::First(CrashNotification(stopped)))
 }
 
 /// Notifies the detectors of crashes, and adds the invariants that need no history.

@@ -22,6 +22,7 @@ pub mod ricart_agrawala;
 pub mod runs;
 pub mod spec;
 pub mod token;
+pub mod total_order;
 
 /// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<synod_testkit::Algorithm> {

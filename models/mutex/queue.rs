@@ -1,5 +1,6 @@
 //! The systems of [`synod::mutex::queue`].
 
+use super::total_order::{self, Logger};
 use super::{Visits, cleaned_up, entry, entry_eventually, runs, spec, system, tracked};
 use synod::broadcast::sequencer::Sequencer;
 use synod::mutex::Request;
@@ -42,6 +43,8 @@ systems! {
         runs::visits(entry_eventually(checked(3).network(Network::fifo())), [1, 2, 0])
             .crash_stop(Faults::at_most(1).among([2])),
     );
+    /// three processes enter, one of them twice: grants and tokens follow the order that the broadcast delivers
+    grant_order: verified(11_101, runs::visits(logged(3).network(Network::fifo()), [1, 2, 1]));
     /// five processes enter ten times each, and two may crash
     soak: soak(runs::soak(checked(5)));
     /// three processes enter once each, and one may crash: mutual exclusion still holds
@@ -61,6 +64,13 @@ type Process = Stack<Queue, Sequencer<Request>>;
 
 fn group(n: usize) -> Vec<Process> {
     vec![Stack::new(Queue, Sequencer::new(n)); n]
+}
+
+type Logged = Stack<Queue, Stack<Logger<Request>, Sequencer<Request>>>;
+
+fn logged(n: usize) -> System<Logged, Visits> {
+    let process = Stack::new(Queue, Stack::new(Logger { enter: Request::Enter }, Sequencer::new(n)));
+    total_order::checked(entry(system(vec![process; n])), |state| &state.below.layer)
 }
 
 fn checked(n: usize) -> System<Process, Visits> {

@@ -21,9 +21,10 @@
 //! ```
 //!
 //! **Guarantees** mutual exclusion and increasing fencing tokens, given a perfect failure detector. If the underlying
-//! broadcast keeps delivering and every holder leaves or crashes, requests are granted in order. A falsely suspected
-//! holder and its successor may both be in the critical section until the former learns of its eviction. The successor
-//! has the larger token, so the protected resource must reject any token smaller than one it has seen.
+//! broadcast also keeps delivering and every holder leaves or crashes, requests are granted in the total order. An
+//! entry's token is the position of its request in that order. A falsely suspected holder and its successor may both be
+//! in the critical section until the former learns of its eviction. The successor has the larger token, so the
+//! protected resource must reject any token smaller than one it has seen.
 //!
 //! **Model**: crash-stop processes, and the models of the failure detector and of the underlying broadcast, which must
 //! provide total order.
