@@ -25,7 +25,7 @@
 //! own phase. Then it commits if it is precommitted, and aborts otherwise.
 //!
 //! **Guarantees** atomicity, validity and stability, and that every live process decides, despite any number of
-//! crashes.
+//! crashes. Validity and stability also hold after false suspicions: a process never changes its own decision.
 //!
 //! **Model**: fail-stop: crash-stop processes, perfect links, and a perfect detector. One false suspicion, as in a
 //! partition, can violate atomicity, so on real networks use [`paxos_commit`](super::paxos_commit).
@@ -41,7 +41,7 @@
 //! rule is to commit if any is. Each of these rules can commit at one process and abort at another if a participant
 //! also crashes. They are kept as mutants.
 //!
-//! **Checked by** systems of two to four processes, with crashes and a false suspicion; conformance of its steps to
+//! **Checked by** systems of two to four processes, with crashes and false suspicions; conformance of its steps to
 //! `tla/commit/ThreePhase.tla`; and mutation testing. [Counterexamples](crate::counterexamples::three_phase) show what
 //! it does not guarantee.
 
@@ -273,6 +273,10 @@ impl Record {
     }
 
     fn decide(&mut self, decision: Decision, out: &mut Outputs<ThreePhase>) {
+        // A process that a leader falsely suspected can learn of a commit without being precommitted. If it takes over
+        // later, its phase says abort.
+        // Without this: mutants successor_changes_decision, successor_announces_other_decision.
+        let decision = if let Voter::Decided(earlier) = self.voter { earlier } else { decision };
         self.awaited = None;
         self.send(self.participants.iter(), Body::Decided(decision), out);
         out.indicate_all(self.voter.decide(self.transaction, decision));

@@ -47,10 +47,14 @@ impl Voter {
         cast
     }
 
-    /// Records the decision. Returns its indication, unless the application has already been notified.
+    /// Records the decision, and returns its indication. Does nothing if the application has already been notified of
+    /// a decision, even of the opposite one: it may have acted on it.
     pub fn decide(&mut self, transaction: Transaction, decision: Decision) -> Option<Indication> {
-        let before = std::mem::replace(self, Voter::Decided(decision));
-        (before != *self).then_some(Indication::Decided { transaction, decision })
+        if let Voter::Decided(_) = self {
+            return None;
+        }
+        *self = Voter::Decided(decision);
+        Some(Indication::Decided { transaction, decision })
     }
 
     /// Stops waiting for the prepare request. If the application voted early, aborts and returns the indication.

@@ -12,7 +12,7 @@ use stateright::actor::{Actor, Id};
 use std::time::Duration;
 use synod::commit::paxos_commit::scalable::Scalable;
 use synod::commit::paxos_commit::{Log, Message, PaxosCommit, Record, Seat};
-use synod::commit::{Indication, Request, Transaction, Vote};
+use synod::commit::{Decision, Indication, Request, Transaction, Vote};
 use synod::consensus::arbiter::Arbiter;
 use synod::consensus::paxos::Paxos;
 use synod::consensus::{Decide, Propose};
@@ -59,6 +59,8 @@ systems! {
     restart_reference: verified(528, restarting_reference());
     /// two coordinators use the same number, and only one of the two transactions gets a no
     two_coordinators: verified(279, two_coordinators());
+    /// a coordinator that is no participant votes before it requests the commit, and that vote may time out
+    early_coordinator_vote: verified(76, early_coordinator_vote());
     /// two transactions of one coordinator may be applied in the opposite order, and are then discarded
     applied_out_of_order: verified(473, two_applied());
     /// liveness on fair-loss links: the coordinator may crash, and the other participant still decides
@@ -133,6 +135,15 @@ fn restarting_reference() -> System<Reference, Outcomes> {
 
 fn stopping<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
     terminating(voting(actors, 1, &[1, 2], YES)).firings(1).crash_stop(Faults::at_most(1).among([1, 2]))
+}
+
+fn early_coordinator_vote() -> System<On<Arbiter<Vote>>, Outcomes> {
+    let vote = Request::Vote { transaction: transaction(0), vote: Vote::Yes };
+    let commit = Request::Commit { number: 1, participants: [Id::from(1)].into_iter().collect() };
+    closed(voting(on_an_arbiter(2), 0, &[1], YES).replace_script(0, Script::at_any_time([vote, commit])))
+        .firings(1)
+        .sometimes("all participants abort")
+        .history(|outcomes| outcomes.is_everywhere(Decision::Abort))
 }
 
 fn two_coordinators() -> System<On<Arbiter<Vote>>, Outcomes> {

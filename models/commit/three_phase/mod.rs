@@ -7,7 +7,7 @@ use super::runs::{
     ANY, YES, eventually_terminating, faultless, independent, repeating, terminating, two_transactions, voting,
 };
 use stateright::actor::Id;
-use synod::commit::three_phase::{Awaited, Message, Record, ThreePhase};
+use synod::commit::three_phase::{Awaited, Body, Message, Record, ThreePhase};
 use synod::commit::{Decision, Vote};
 use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::link::fair_loss::FairLossLinks;
@@ -54,10 +54,11 @@ systems! {
     liveness: verified(3_095, crashing(eventually_terminating(voting(group(3), 0, &[1, 2], ANY)), 1));
     /// coordinator and participant falsely suspect each other, as in a partition: expects that one commits and the
     /// other aborts
-    partition_splits_decision: violated(
-        85, "atomicity", 6,
-        voting([1, 0].map(|other| process(Oracle::erring([Id::from(other)]))).to_vec(), 0, &[1], YES),
-    );
+    partition_splits_decision: violated(85, "atomicity", 6, voting(erring(&[&[1], &[0]]), 0, &[1], YES));
+    /// as `partition_splits_decision`, with free votes: neither process changes its own decision
+    false_suspicions: verified(271, split(voting(erring(&[&[1], &[0]]), 0, &[1], ANY)));
+    /// the coordinator and its successor suspect each other, and both lead a third process: no decision changes
+    competing_leaders: verified(2_178, split(voting(erring(&[&[1], &[0], &[]]), 0, &[1, 2], YES)));
     /// four processes run nine overlapping transactions, and two may crash
     soak: soak(stopping(super::runs::soak(group(4)), 4));
 }
@@ -70,6 +71,30 @@ fn process(detector: Oracle) -> Process {
 
 fn group(n: usize) -> Vec<Process> {
     vec![process(Oracle::new()); n]
+}
+
+/// Returns processes of which each may falsely suspect the processes that are listed for it.
+fn erring(mistakes: &[&[usize]]) -> Vec<Process> {
+    mistakes.iter().map(|about| process(Oracle::erring(about.iter().copied().map(Id::from)))).collect()
+}
+
+/// Replaces atomicity, which false suspicions break, by the property that they do break it. Stability remains.
+fn split(system: System<Process, Outcomes>) -> System<Process, Outcomes> {
+    announcing(system.without_property("atomicity"))
+        .sometimes("two processes decide differently")
+        .history(|outcomes| outcomes.asked.keys().any(|transaction| outcomes.on(*transaction).len() == 2))
+}
+
+/// Adds the invariant that extends stability to what a process sends. With a perfect detector, atomicity covers that.
+fn announcing(system: System<Process, Outcomes>) -> System<Process, Outcomes> {
+    system.always("a leader announces its own decision").everything(|view| {
+        view.messages.iter().all(|envelope| match envelope.message {
+            Either::Second(Message(transaction, _, Body::Decided(decision))) => {
+                view.history.has(envelope.from, transaction, decision)
+            }
+            _ => true,
+        })
+    })
 }
 
 /// Two of the first `mortal` processes may crash.

@@ -243,12 +243,18 @@ impl PaxosCommit {
 
     fn request(&self, me: Id, state: &mut State, request: Request, out: &mut Outputs<impl Host>) -> Changed {
         match request {
-            Request::Commit { number, participants } => {
+            Request::Commit { number, mut participants } => {
                 let transaction = Transaction { coordinator: me, number };
                 let open = state.log.begun(me).next_back().map(|(last, _)| last.number);
                 if let Some(last) = open.max(state.log.over.get(&me).copied()).filter(|last| number <= *last) {
                     out.indicate(Indication::Refused { number, last });
                     return None;
+                }
+                // An early vote of the coordinator has timed out, and it has reported an abort. As a participant it
+                // votes no, so that the others abort too.
+                // Without this: mutant commits_after_coordinator_aborted.
+                if let Some(Record { voter: Voter::Decided(_), .. }) = state.log.records.get(&transaction) {
+                    participants.insert(me);
                 }
                 for to in participants.union([me].into_iter().collect()).iter() {
                     send(to, Message::Prepare(transaction, participants), out);
