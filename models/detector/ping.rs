@@ -2,7 +2,7 @@
 
 use super::{DELAY, Suspicions, accurate, spec, system, tracked};
 use synod::detector::ping::Ping;
-use synod::system::{System, Timing};
+use synod::system::{Limit, Network, System, Timing};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 
@@ -27,6 +27,10 @@ systems! {
     );
     /// three processes, two of which may crash in the same round or in different ones
     two_crash: verified(10_377, accurate(checked(3).crash_stop(2)));
+    /// any message may be lost: a crashed process is still suspected
+    lossy_links: verified(172, checked(2).network(Network::unordered().loss(Limit::Unlimited)).crash_stop(1));
+    /// one message is lost: expects that a live process is suspected
+    loss_breaks_accuracy: violated(60, "accuracy", 7, accurate(checked(2).network(Network::unordered().loss(1))));
     /// five processes, of which four may crash
     soak: soak(accurate(checked(5).crash_stop(4)));
 }

@@ -20,10 +20,13 @@
 //! **Guarantees** strong completeness and eventual strong accuracy: every crashed process is eventually suspected, and
 //! eventually no live process is.
 //!
-//! **Model**: partial synchrony. Processes crash and may restart, and links lose no messages. After some unknown time,
-//! a round trip takes less than the maximum round length. Until then, there may be any number of false suspicions.
+//! **Model**: partial synchrony. Processes crash and may restart, and links may lose, duplicate and reorder messages.
+//! After some unknown time, no message is lost, and a round trip takes less than the maximum round length. Until then,
+//! there may be any number of false suspicions. If loss never ends, completeness still holds, and each false suspicion
+//! is withdrawn after a round with a reply. Run the detector [directly on the network](super): inside `linked`, its
+//! pings to a crashed process would queue up without bound.
 //!
-//! **Faults**: crash, restart, reordering.
+//! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Cachin, Guerraoui, Rodrigues, *Introduction to Reliable and Secure Distributed Programming*, algorithm
 //! 2.7, "increasing timeout".
@@ -34,9 +37,10 @@
 //!
 //! **Bad input**: the constructor panics if the first round has zero length or exceeds the maximum.
 //!
-//! **Checked by** systems of two and three processes, with time in ticks and initially unbounded message delays;
-//! conformance of every step to `tla/detector/EventuallyPerfect.tla`, which refines `tla/detector/Detector.tla`; and
-//! mutation testing. [Counterexamples](crate::counterexamples::eventually_perfect) show what it does not guarantee.
+//! **Checked by** systems of two and three processes, with time in ticks, lossy links and initially unbounded message
+//! delays; conformance of every step to `tla/detector/EventuallyPerfect.tla`, which refines
+//! `tla/detector/Detector.tla`; and mutation testing. [Counterexamples](crate::counterexamples::eventually_perfect)
+//! show what it does not guarantee.
 
 #![doc(alias("eventually perfect failure detector", "diamond P", "increasing timeout"))]
 

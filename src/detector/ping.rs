@@ -18,9 +18,9 @@
 //! process is.
 //!
 //! **Model**: synchronous. Crash-stop processes start at the same time, links lose no messages, a message takes at most
-//! the given delay, and clocks run at the same rate. A process that is paused for longer than one delay may be
-//! suspected, and then stays suspected. If that can happen, use the [eventually perfect](super::eventually_perfect)
-//! detector.
+//! the given delay, and clocks run at the same rate. A process may be suspected if it is paused for longer than one
+//! delay, or if one message is lost, and then stays suspected. If that can happen, use the
+//! [eventually perfect](super::eventually_perfect) detector. Completeness holds on lossy links too.
 //!
 //! **Faults**: crash, reordering.
 //!

@@ -32,6 +32,8 @@ systems! {
     restarts: verified(
         55_220, checked(group(2, 2), 2).network(Network::unordered().loss(Limit::Unlimited)).crash_recovery(1),
     );
+    /// without perfect links, two messages are lost and one is duplicated: eventually no live process is suspected
+    lossy_links: verified(2_376, lossy());
     /// the timeout cannot grow beyond one round trip: expects that false suspicions never end
     capped_timeout_breaks_accuracy: violated(
         3_721, "eventual accuracy", 14, accurate_in_the_end(checked(group(2, 1), 1)),
@@ -57,6 +59,14 @@ fn partially_synchronous() -> System<EventuallyPerfect, Suspicions> {
 /// The first round lasts one message delay, and no round lasts more than `longest` delays.
 fn group(n: usize, longest: u32) -> Vec<EventuallyPerfect> {
     vec![EventuallyPerfect::new(n, DELAY, longest * DELAY); n]
+}
+
+/// Every round is longer than a round trip, so only a loss can cause a false suspicion.
+fn lossy() -> System<EventuallyPerfect, Suspicions> {
+    let group = vec![EventuallyPerfect::new(2, 3 * DELAY, 3 * DELAY); 2];
+    accurate_in_the_end(checked(group, 3).network(Network::unordered().loss(2).duplication(1)).crash_stop(1))
+        .sometimes("a false suspicion")
+        .history(|it| !it.are_accurate())
 }
 
 fn recovers() -> System<EventuallyPerfect, Suspicions> {
