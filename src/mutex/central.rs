@@ -33,9 +33,10 @@
 //!
 //! **Bad input**: invalid requests are ignored and counted.
 //!
-//! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
-//! `tla/mutex/Mutex.tla`; and mutation testing. [Counterexamples](crate::counterexamples::central) show what it does
-//! not guarantee.
+//! **Checked by** systems of two and three processes, with crashes; conformance of every step to
+//! `tla/mutex/CentralMutex.tla`, which refines `tla/mutex/Mutex.tla`, and of the indications to the latter if the
+//! server enters too; and mutation testing. [Counterexamples](crate::counterexamples::central) show what it does not
+//! guarantee.
 
 #![doc(alias("lock server", "centralized mutual exclusion"))]
 

@@ -37,9 +37,9 @@
 //! **Bad input**: an invalid ring panics on construction, and a process that is not in the ring panics when it starts.
 //! Invalid requests are ignored and counted.
 //!
-//! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
-//! `tla/mutex/Mutex.tla`; and mutation testing. [Counterexamples](crate::counterexamples::token) show what it does not
-//! guarantee.
+//! **Checked by** systems of two and three processes, with crashes; conformance of every step to
+//! `tla/mutex/TokenMutex.tla`, which refines `tla/mutex/Mutex.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::token) show what it does not guarantee.
 
 #![doc(alias("token ring"))]
 

@@ -1,6 +1,6 @@
 //! The systems of [`synod::mutex::central`].
 
-use super::{Excluding, Visits, cleaned_up, entry, entry_eventually, runs, spec, system, tracked};
+use super::{Excluding, Visits, cleaned_up, entry, entry_eventually, runs, system, tracked};
 use synod::link::perfect::PerfectLinks;
 use synod::mutex::Place;
 use synod::mutex::central::{Central, State};
@@ -8,7 +8,8 @@ use synod::stack::linked;
 use synod::system::{Faults, Network, System};
 use synod_models_common::pictures::{cells, configured};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+
+mod spec;
 
 /// Returns the registry entry for centralized mutual exclusion.
 pub fn algorithm() -> Algorithm {
@@ -16,7 +17,7 @@ pub fn algorithm() -> Algorithm {
         .family("mutex")
         .summary("centralized mutual exclusion: a server grants the lock to one process at a time")
         .cases(Systems::all())
-        .conformance("Mutex.tla", suite)
+        .conformance("CentralMutex.tla", spec::suite)
         .known_as("centralized mutual exclusion", &["centralized-mutex", "lock-server"]);
     let server = |system: &str| if matches!(system, "last_process_is_server" | "soak") { 2 } else { 0 };
     configured(algorithm, server, |p, server| {
@@ -55,11 +56,6 @@ systems! {
     );
     /// five processes enter ten times each, and two may crash
     soak: soak(runs::soak(checked(5, 2)));
-}
-
-/// Returns the checks of conformance to the TLA+ specification.
-pub fn suite() -> Suite {
-    spec::suite(group, Network::unordered(), 45, "requests to the server, and its answers")
 }
 
 fn group(n: usize) -> Vec<Central> {

@@ -1,12 +1,13 @@
 //! The systems of [`synod::mutex::token`].
 
-use super::{Visits, entry_eventually, runs, spec, system, tracked, visiting};
+use super::{Visits, entry_eventually, runs, system, tracked, visiting};
 use synod::mutex::Place;
 use synod::mutex::token::Token;
 use synod::stateright::actor::Id;
-use synod::system::{Faults, Network, System};
+use synod::system::{Faults, System};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+
+mod spec;
 
 /// Returns the registry entry for token ring mutual exclusion.
 pub fn algorithm() -> Algorithm {
@@ -14,7 +15,7 @@ pub fn algorithm() -> Algorithm {
         .family("mutex")
         .summary("token ring mutual exclusion: the holder of a circulating token may enter")
         .cases(Systems::all())
-        .conformance("Mutex.tla", suite)
+        .conformance("TokenMutex.tla", spec::suite)
         .known_as("token ring mutual exclusion", &["token-ring"])
         .view(|p| {
             let has_token = !p.get("token").is_empty();
@@ -61,11 +62,6 @@ systems! {
     );
     /// five processes enter ten times each, and two may crash
     soak: soak(runs::soak(checked(&[3, 0, 4, 1, 2])));
-}
-
-/// Returns the checks of conformance to the TLA+ specification.
-pub fn suite() -> Suite {
-    spec::suite(group, Network::unordered(), 48, "the token goes round")
 }
 
 fn group(n: usize) -> Vec<Token> {
