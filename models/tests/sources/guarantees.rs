@@ -5,17 +5,6 @@ use stateright::{Expectation, Model};
 use synod::system::{Kind, NO_PANIC};
 use synod_models::{Algorithm, Case, algorithms, guarantees, showcase};
 
-/// The guarantees for which no system of the algorithm has a property. The UI lists them as not checked.
-const WITHOUT_PROPERTY: [(&str, &str); 7] = [
-    ("fifo", "uniform agreement"),
-    ("full_history", "uniform agreement"),
-    ("viewstamped", "no creation"),
-    ("viewstamped", "causal order"),
-    ("zab", "no creation"),
-    ("zab", "causal order"),
-    ("zab", "primary integrity"),
-];
-
 /// The properties that a header names in order to say that it does not guarantee them.
 const NOT_PROMISED: [(&str, &str); 2] = [("best_effort", "agreement"), ("eager", "uniform agreement")];
 
@@ -72,7 +61,7 @@ fn each_guarantee_in_the_table_is_a_property_of_a_verified_system() {
             }
         }
     }
-    assert_eq!(unchecked, WITHOUT_PROPERTY);
+    assert!(unchecked.is_empty(), "no verified system has these properties: {unchecked:?}");
 }
 
 #[test]
@@ -110,11 +99,8 @@ fn stateright_s_ui_lists_the_guarantees_first_and_checks_the_main_one() {
             let entry = listed.next().unwrap();
             let note = format!("{}: NOT CHECKED here", guarantee.property);
             assert!(entry.starts_with(&note), "{} lists {entry:?} in place of {note:?}", algorithm.name);
-            if let Some((_, other)) = entry.split_once(&format!(", but in {}/", algorithm.name)) {
-                assert!(verified(&algorithm).any(|it| it.name == other && checks(it, guarantee.property)), "{entry}");
-            } else {
-                assert!(WITHOUT_PROPERTY.contains(&(algorithm.name, guarantee.property)), "{entry}");
-            }
+            let (_, other) = entry.split_once(&format!(", but in {}/", algorithm.name)).expect(entry);
+            assert!(verified(&algorithm).any(|it| it.name == other && checks(it, guarantee.property)), "{entry}");
         }
         if !checks(case, table[0].property) {
             unchecked.push((algorithm.name, table[0].property));
