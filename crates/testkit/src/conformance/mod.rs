@@ -265,6 +265,12 @@ impl Conformance {
         Conformance { system: system.scoped(scope), map, between, ..self }
     }
 
+    /// Sends each process's messages to itself over the network, so that a step runs only one handler. Use it if the
+    /// specification treats these messages like all others.
+    pub fn with_delayed_self_messages(self) -> Self {
+        Conformance { system: self.system.with_delayed_self_messages(), ..self }
+    }
+
     /// Splits each step into specification steps: one for all other variables, then one for each changed variable in
     /// `later`, in that order.
     pub fn one_after_another(self, later: &'static [&'static str]) -> Self {
