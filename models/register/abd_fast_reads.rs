@@ -2,20 +2,24 @@
 
 use super::abd::invariants::{self, Replicated, holding};
 use super::abd::properties::resumes;
+use super::mapping::{each, script, with_history};
 use super::properties::live;
-use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, TWO_WRITERS, doing, hurried, read_only};
+use super::runs::{DESCENDING, PAIR, Scripts, TWICE, TWO_READERS, TWO_WRITERS, doing, hurried, read_only};
 use super::runs::{restarted_reader, restarted_writer};
 use super::spec::{ATOMIC, held, recording};
 use super::{Atomic, Value, atomic};
 use crate::runs;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
+use synod::quorum::ProcessSet;
 use synod::quorum::{Majority, Quorums};
 use synod::register::abd;
 use synod::register::abd_fast_reads::{AbdFastReads, Message};
 use synod::system::System;
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
+use synod_testkit::live::any_network;
 use synod_testkit::soak;
 
 /// Returns the registry entry for ABD with fast reads.
@@ -24,7 +28,7 @@ pub fn algorithm() -> Algorithm {
         .family("register")
         .summary("ABD with fast reads: reading a version announced as complete takes one round trip")
         .cases(Systems::all())
-        .conformance("Histories.tla", suite)
+        .conformance("AbdFastReads.tla", suite)
         .known_as("ABD register with fast reads", &["fast-reads", "announcing"])
 }
 
@@ -60,10 +64,60 @@ systems! {
     crash_liveness: verified(6_119, checked(live(doing(atomic(group(3)), PAIR))).crash_stop(1));
 }
 
-/// Returns the checks of conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Histories.tla`.
 pub fn suite() -> Suite {
     let explored = recording(group(3), &[&[Write(1)], &[Read, Read]]);
-    Suite::of(held(ATOMIC, explored).taking(82), held(ATOMIC, recording(group(5), TWICE).crash_stop(2)))
+    let problem = Suite::of(held(ATOMIC, explored).taking(82), held(ATOMIC, recording(group(5), TWICE).crash_stop(2)));
+    let busy: Scripts = &[&[Write(1), Write(2)], &[Read, Read], &[Read], &[]];
+    let explored = protocol(&[&[Write(1)], &[Read], &[]]).taking(7_065).besides("duplicates");
+    Suite::in_full_view(explored, protocol(busy).constant("Script", script(busy))).and(problem)
+}
+
+/// Maps one process for each script to `tla/register/AbdFastReads.tla`, which knows a version by the number of its
+/// timestamp.
+fn protocol(scripts: Scripts) -> Conformance {
+    let n = scripts.len();
+    let system = recording(group(n), scripts).network(any_network());
+    Conformance::new("AbdFastReads", "MCAbdFastReads", system, move |view| {
+        let state = |id: Id| view.processes.get(id).state().expect("no process crashes");
+        let version = |it: &Option<abd::Version<Value>>| it.as_ref().map_or(0, |it| it.timestamp.number);
+        let operation = |id| {
+            let nobody = ProcessSet::new();
+            let (phase, version, holders, answered) = match state(id).register.operation.as_ref().map(|it| &it.phase) {
+                Some(abd::Phase::Asking { answers }) => {
+                    ("asking", version(&answers.latest), answers.holders, answers.from)
+                }
+                Some(abd::Phase::Storing { version, holders }) => {
+                    ("storing", version.timestamp.number, *holders, nobody)
+                }
+                None => ("idle", 0, nobody, nobody),
+            };
+            let [holders, answered] = [holders, answered].map(|members| set(members.iter().map(process)));
+            record([
+                ("phase", string(phase)),
+                ("version", number(version)),
+                ("holders", holders),
+                ("answered", answered),
+            ])
+        };
+        let messages = view.messages.iter().map(|sent| {
+            let (kind, query, version) = match &sent.message {
+                Message::Register(abd::Message::Ask { query }) => ("ask", query.number, 0),
+                Message::Register(abd::Message::Answer { query, version: it }) => ("answer", query.number, version(it)),
+                Message::Register(abd::Message::Store { version }) => ("store", 0, version.timestamp.number),
+                Message::Register(abd::Message::Stored { timestamp }) => ("stored", 0, timestamp.number),
+                Message::Complete(timestamp) => ("complete", 0, timestamp.number),
+            };
+            addressed(kind, sent, [("query", number(query)), ("version", number(version))])
+        });
+        let protocol = variables([
+            ("stored", each(n, &|id| number(version(&state(id).register.replica.version)))),
+            ("announced", each(n, &|id| number(state(id).complete.map_or(0, |timestamp| timestamp.number)))),
+            ("operation", each(n, &operation)),
+            ("msgs", set(messages)),
+        ]);
+        with_history(protocol, view.history)
+    })
 }
 
 type Process = AbdFastReads<Value, Majority>;
@@ -114,7 +168,6 @@ mod tests {
     use super::*;
     use crate::{Keeping, abd, cost::Measure};
     use synod::by_hand::Cluster;
-    use synod::quorum::ProcessSet;
     use synod::register::abd::Timestamp;
 
     /// A write has reached processes 0, 3 and 4. Process 1 reads, and gets its first answers from 0 and 2.

@@ -1,5 +1,6 @@
 //! The systems of [`synod::register::bitwise`].
 
+use super::mapping::{Accesses, each, script, with_history};
 use super::properties::live;
 use super::runs::{Scripts, doing, hurried};
 use super::spec::{SAFE, held, recording};
@@ -8,12 +9,14 @@ use crate::runs;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::consistency::Safe;
+use synod::event::processes;
 use synod::register::bitwise::Bitwise;
 use synod::shared_memory::single_copy::{Cells, SingleCopy};
 use synod::stack::Stack;
 use synod::system::{Faults, System};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the bitwise register.
@@ -22,7 +25,7 @@ pub fn algorithm() -> Algorithm {
         .family("register")
         .summary("a safe multi-valued register built from binary registers, one bit at a time")
         .cases(Systems::all())
-        .conformance("Histories.tla", suite)
+        .conformance("Bitwise.tla", suite)
         .known_as("multi-valued register from binary registers", &["bitwise-register"])
         .view(|p| {
             Picture::new(if p.id() == 0 { "writer" } else { "reader" }).rows(p, &["pending", "bits", "stores=below"])
@@ -60,13 +63,38 @@ systems! {
     );
 }
 
-/// Returns the checks of conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Histories.tla`.
 pub fn suite() -> Suite {
     let held = |scripts| held(SAFE, recording(group(2), scripts));
-    Suite::of(
+    let problem = Suite::of(
         held(&[&[Write(1), Write(2)], &[Read]]).taking(96),
         held(&[&[Write(1), Write(2)], &[Read, Read], &[Read]]),
-    )
+    );
+    let sampled = protocol(OVERWRITTEN).constant("Script", script(OVERWRITTEN));
+    Suite::of(protocol(&[&[Write(3)], &[Read]]).taking(1_154), sampled).and(problem)
+}
+
+/// Maps two clients, whose cells are on a third process, to `tla/register/Bitwise.tla`.
+fn protocol(scripts: Scripts) -> Conformance {
+    Conformance::new("Bitwise", "MCBitwise", recording(group(2), scripts), |view| {
+        let state = |id: Id| view.processes.get(id).state().expect("no process crashes");
+        let accesses = Vec::from_iter(processes(2).map(|id| Accesses::of(id, view.messages.iter())));
+        let position = |id: Id| {
+            let Accesses { waiting, applied, .. } = &accesses[usize::from(id)];
+            number(waiting.first().copied().or(applied.first().map(|(position, _)| position + 1)).unwrap_or(0))
+        };
+        let sum = |id: Id| {
+            let found = accesses[usize::from(id)].applied.first();
+            let bit = found.map_or(0, |(position, bit)| u8::from(*bit == Some(true)) << position);
+            number(state(id).layer.bits.unwrap_or(0) | bit)
+        };
+        let cells = &state(Id::from(2)).below;
+        let cell = by_process((0..u8::BITS).map(|position| number(u8::from(cells.get(&position) == Some(&true)))));
+        with_history(
+            variables([("cell", cell), ("position", each(2, &position)), ("sum", each(2, &sum))]),
+            view.history,
+        )
+    })
 }
 
 type Process = Stack<Bitwise, Cells<u32, bool>>;

@@ -1,5 +1,6 @@
 //! The systems of [`synod::register::invalidation`].
 
+use super::mapping::{each, script, with_history};
 use super::properties::{live, new_reads};
 use super::runs::{PAIR, Scripts, TWICE, doing};
 use super::spec::{ATOMIC, held, recording};
@@ -7,11 +8,13 @@ use super::{Atomic, Value, atomic, impatient, termination};
 use crate::runs;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
-use synod::register::invalidation::Invalidation;
+use synod::register::invalidation::{Invalidation, Message};
+use synod::register::{Indication, Request};
 use synod::system::{Faults, Network, System};
 use synod_models_common::pictures::configured;
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use synod_testkit::view::Picture;
 
 /// Returns the registry entry for write-invalidate caching.
@@ -20,7 +23,7 @@ pub fn algorithm() -> Algorithm {
         .family("register")
         .summary("write-invalidate register: readers cache the value, and a write first invalidates the caches")
         .cases(Systems::all())
-        .conformance("Histories.tla", suite)
+        .conformance("Invalidation.tla", suite)
         .known_as("write-invalidate cache coherence", &["write-invalidate", "cache-coherence"]);
     let primaries = |system: &str| match system {
         "split_brain" => 0b011,
@@ -57,10 +60,62 @@ systems! {
     soak: soak(checked(runs::soak_blocking(atomic(group([2; 4])))).network(Network::fifo()));
 }
 
-/// Returns the checks of conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Histories.tla`.
 pub fn suite() -> Suite {
     let held = |scripts| held(ATOMIC, recording(group([2; 3]), scripts).network(Network::fifo()));
-    Suite::of(held(TWICE).taking(278), held(ALL))
+    let problem = Suite::of(held(TWICE).taking(278), held(ALL));
+    let sampled = protocol(ALL).constant("Script", script(ALL));
+    Suite::in_full_view(protocol(&[&[Write(1)], &[Read, Read]]).taking(120), sampled).and(problem)
+}
+
+/// Maps the clients, and a primary without a script, to `tla/register/Invalidation.tla`.
+fn protocol(scripts: Scripts) -> Conformance {
+    let clients = scripts.len();
+    let system = recording(group([3; 4]), scripts).network(Network::fifo());
+    Conformance::new("Invalidation", "MCInvalidation", system, move |view| {
+        let state = |id: Id| view.processes.get(id).state().expect("no process crashes");
+        let link = |from: Id, to: Id| {
+            let messages = view.messages.iter().filter(|sent| sent.from == from && sent.to == to);
+            tuple(messages.map(|sent| message(&sent.message)))
+        };
+        let id = Id::from(3);
+        let waiting = state(id).waiting.iter();
+        let waiting = waiting.map(|(client, it)| record([("client", process(*client)), ("operation", operation(it))]));
+        let primary = record([
+            ("value", number(state(id).value.unwrap_or(0))),
+            ("holders", set(state(id).holders.iter().copied().map(process))),
+            ("invalidating", set(state(id).invalidating.iter().copied().map(process))),
+            ("waiting", tuple(waiting)),
+        ]);
+        let protocol = variables([
+            ("cache", each(clients, &|client| set(state(client).copy.map(|value| number(value.unwrap_or(0)))))),
+            ("primary", primary),
+            ("toPrimary", each(clients, &|client| link(client, id))),
+            ("toClient", each(clients, &|client| link(id, client))),
+        ]);
+        with_history(protocol, view.history)
+    })
+}
+
+fn operation(request: &Request<Value>) -> tla_eval::Value {
+    match request {
+        Request::Read { .. } => string("Read"),
+        Request::Write { value, .. } => number(*value),
+    }
+}
+
+fn message(message: &Message<Value>) -> tla_eval::Value {
+    let kind = |name| ("type", string(name));
+    match message {
+        Message::Ask(request) => record([kind("ask"), ("operation", operation(request))]),
+        Message::Answer(Indication::Value { value, .. }) => {
+            record([kind("value"), ("value", number(value.unwrap_or(0)))])
+        }
+        Message::Answer(Indication::Written { .. }) => record([kind("written")]),
+        Message::Answer(Indication::Refused { .. }) => record([kind("refused")]),
+        Message::Invalidate => record([kind("invalidate")]),
+        Message::Invalidated => record([kind("invalidated")]),
+    }
 }
 
 /// Returns processes that are configured with these primaries.

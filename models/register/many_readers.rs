@@ -1,18 +1,22 @@
 //! The systems of [`synod::register::many_readers`].
 
+use super::mapping::{Accesses, each, script, version, with_history};
 use super::properties::{live, new_reads};
-use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, doing, hurried, read_only};
+use super::runs::{DESCENDING, PAIR, Scripts, TWICE, TWO_READERS, doing, hurried, read_only};
 use super::spec::{ATOMIC, held, recording};
 use super::{Atomic, Value, atomic};
 use crate::runs;
 use stateright::actor::Id;
+use synod::consistency::Operation::{Read, Write};
+use synod::event::processes;
 use synod::register::abd::Version;
 use synod::register::many_readers::ManyReaders;
 use synod::shared_memory::single_copy::{Cells, SingleCopy};
 use synod::stack::Stack;
 use synod::system::{Faults, System};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the multi-reader register.
@@ -21,7 +25,7 @@ pub fn algorithm() -> Algorithm {
         .family("register")
         .summary("multi-reader atomic register built from single-reader registers")
         .cases(Systems::all())
-        .conformance("Histories.tla", suite)
+        .conformance("ManyReaders.tla", suite)
         .known_as("single-writer multi-reader (SWMR) register", &["swmr"])
         .view(|p| {
             Picture::new(if p.id() == 0 { "writer" } else { "reader" }).rows(p, &["latest", "request", "stores=below"])
@@ -49,9 +53,42 @@ systems! {
     crash_liveness: verified(317, live(doing(checked(), PAIR)).crash_stop(Faults::at_most(1).among([0])));
 }
 
-/// Returns the checks of conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Histories.tla`.
 pub fn suite() -> Suite {
-    Suite::of(held(ATOMIC, recording(group(2), TWO_READERS)).taking(150), held(ATOMIC, recording(group(3), TWICE)))
+    let problem =
+        Suite::of(held(ATOMIC, recording(group(2), TWO_READERS)).taking(150), held(ATOMIC, recording(group(3), TWICE)));
+    let busy: Scripts = &[&[Write(2), Read, Write(1)], &[Read, Read], &[Read, Read]];
+    Suite::of(protocol(PAIR).taking(207), protocol(busy).constant("Script", script(busy))).and(problem)
+}
+
+/// Maps three clients, whose cells are on a fourth process, to `tla/register/ManyReaders.tla`.
+fn protocol(scripts: Scripts) -> Conformance {
+    Conformance::new("ManyReaders", "MCManyReadersOneRead", recording(group(3), scripts), |view| {
+        let state = |id: Id| view.processes.get(id).state().expect("no process crashes");
+        let all = Vec::from_iter(processes(3).map(|id| Accesses::of(id, view.messages.iter())));
+        let accesses = |id: Id| &all[usize::from(id)];
+        let latest = |id| {
+            let found = accesses(id).applied.iter().map(|(_, found)| found.as_ref());
+            version(found.fold(state(id).layer.latest.as_ref(), Ord::max))
+        };
+        let phase = |id| match (&state(id).layer.request, accesses(id).are_writes) {
+            (None, _) => string("idle"),
+            (Some(_), false) => string("reading"),
+            (Some(_), true) => string("writing"),
+        };
+        let todo = |id| {
+            let Accesses { waiting, are_writes, .. } = accesses(id);
+            set(waiting.iter().map(|&(writer, reader)| process(if *are_writes { reader } else { writer })))
+        };
+        let cells = &state(Id::from(3)).below;
+        let protocol = variables([
+            ("cell", each(3, &|writer| each(3, &|reader| version(cells.get(&(writer, reader)))))),
+            ("latest", each(3, &latest)),
+            ("phase", each(3, &phase)),
+            ("todo", each(3, &todo)),
+        ]);
+        with_history(protocol, view.history)
+    })
 }
 
 type Process = Stack<ManyReaders<Value>, Cells<(Id, Id), Version<Value>>>;

@@ -1,5 +1,6 @@
 //! The systems of [`synod::register::many_writers`].
 
+use super::mapping::{Accesses, each, script, version, with_history};
 use super::operating;
 use super::properties::{live, new_reads};
 use super::runs::{PAIR, Scripts, TWO_WRITERS, doing, hurried};
@@ -8,13 +9,15 @@ use super::{Atomic, Value, atomic};
 use crate::runs;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
+use synod::event::processes;
 use synod::register::abd::Version;
 use synod::register::many_writers::ManyWriters;
 use synod::shared_memory::single_copy::{Cells, SingleCopy};
 use synod::stack::Stack;
 use synod::system::{Faults, System};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the multi-writer register.
@@ -23,7 +26,7 @@ pub fn algorithm() -> Algorithm {
         .family("register")
         .summary("multi-writer atomic register built from single-writer registers")
         .cases(Systems::all())
-        .conformance("Histories.tla", suite)
+        .conformance("ManyWriters.tla", suite)
         .known_as("multi-writer multi-reader (MWMR) register", &["mwmr"])
         .view(|p| Picture::new("client").rows(p, &["operation", "stores=below"]))
 }
@@ -53,9 +56,36 @@ systems! {
     crash_liveness: verified(1_297, live(doing(checked(3), PAIR)).crash_stop(Faults::at_most(1).among([0])));
 }
 
-/// Returns the checks of conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Histories.tla`.
 pub fn suite() -> Suite {
-    Suite::of(held(ATOMIC, recording(group(2), TWO_WRITERS)).taking(306), held(ATOMIC, recording(group(2), THREE)))
+    let problem =
+        Suite::of(held(ATOMIC, recording(group(2), TWO_WRITERS)).taking(306), held(ATOMIC, recording(group(2), THREE)));
+    let sampled = protocol(THREE).constant("Script", script(THREE));
+    Suite::of(protocol(&[&[Write(1), Read], &[Write(2)]]).taking(692), sampled).and(problem)
+}
+
+/// Maps the clients, of which two are writers, to `tla/register/ManyWriters.tla`.
+fn protocol(scripts: Scripts) -> Conformance {
+    let clients = scripts.len();
+    Conformance::new("ManyWriters", "MCManyWriters", recording(group(2), scripts), move |view| {
+        let state = |id: Id| view.processes.get(id).state().expect("no process crashes");
+        let all = Vec::from_iter(processes(clients).map(|id| Accesses::of(id, view.messages.iter())));
+        let accesses = |id: Id| &all[usize::from(id)];
+        let unread = |id| set(accesses(id).waiting.iter().filter(|_| !accesses(id).are_writes).copied().map(process));
+        let latest = |id| {
+            let arrived = state(id).layer.operation.as_ref().and_then(|operation| operation.latest.as_ref());
+            version(accesses(id).applied.iter().map(|(_, found)| found.as_ref()).fold(arrived, Ord::max))
+        };
+        let written = processes(clients).filter(|id| accesses(*id).are_writes && accesses(*id).waiting.is_empty());
+        let cells = &state(Id::from(3)).below;
+        let protocol = variables([
+            ("cell", each(2, &|writer| version(cells.get(&writer)))),
+            ("unread", each(clients, &unread)),
+            ("latest", each(clients, &latest)),
+            ("written", set(written.map(process))),
+        ]);
+        with_history(protocol, view.history)
+    })
 }
 
 type Process = Stack<ManyWriters<Value>, Cells<Id, Version<Value>>>;

@@ -1,18 +1,21 @@
 //! The systems of [`synod::register::quorum_locking`].
 
+use super::mapping::{each, script, version, with_history};
 use super::properties::{live, new_reads};
 use super::runs::{PAIR, Scripts, TWO_READERS, TWO_WRITERS, doing, hurried};
 use super::spec::{ATOMIC, held, recording};
 use super::{Atomic, Value, atomic};
 use crate::runs;
+use stateright::actor::Id;
 use synod::consistency::HistoryChecker;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Quorums, ReadWrite};
 use synod::register::abd::timestamp;
-use synod::register::quorum_locking::QuorumLocking;
+use synod::register::quorum_locking::{Message, QuorumLocking};
 use synod::system::{Faults, System};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 
 /// Returns the registry entry for the quorum register with locks.
 pub fn algorithm() -> Algorithm {
@@ -20,7 +23,7 @@ pub fn algorithm() -> Algorithm {
         .family("register")
         .summary("atomic register by two-phase locking of quorums; a crash can block it")
         .cases(Systems::all())
-        .conformance("Histories.tla", suite)
+        .conformance("QuorumLocking.tla", suite)
         .known_as("quorum register with locking", &["locked"])
 }
 
@@ -48,12 +51,41 @@ systems! {
     soak: soak(runs::soak_blocking(checked(5, 2)));
 }
 
-/// Returns the checks of conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Histories.tla`.
 pub fn suite() -> Suite {
-    Suite::of(
+    let problem = Suite::of(
         held(ATOMIC, recording(group(3, 1), TWO_READERS)).taking(113),
         held(ATOMIC, recording(group(5, 3), THREE)),
-    )
+    );
+    let sampled = |read| {
+        protocol(read, THREE)
+            .constant("Script", script(THREE))
+            .constant("ReadQuorum", number(read))
+            .constant("WriteQuorum", number(4 - read))
+    };
+    Suite::in_full_view(protocol(2, PAIR).taking(316), sampled(1)).sample(sampled(2)).sample(sampled(3)).and(problem)
+}
+
+/// Maps three processes with read quorums of size `read` to `tla/register/QuorumLocking.tla`.
+fn protocol(read: usize, scripts: Scripts) -> Conformance {
+    Conformance::new("QuorumLocking", "MCQuorumLocking", recording(group(3, read), scripts), |view| {
+        let state = |id: Id| view.processes.get(id).state().expect("no process crashes");
+        let operation = |id| state(id).operation.as_ref();
+        let messages = view.messages.iter().map(|sent| match &sent.message {
+            Message::Lock => addressed("lock", sent, None),
+            Message::Granted(it) => addressed("granted", sent, Some(("version", version(it.as_ref())))),
+            Message::Release(it) => addressed("release", sent, Some(("version", version(it.as_ref())))),
+        });
+        let protocol = variables([
+            ("stored", each(3, &|id| version(state(id).version.as_ref()))),
+            ("queue", each(3, &|id| tuple(state(id).queue.iter().copied().map(process)))),
+            ("locked", each(3, &|id| set(operation(id).map(|it| it.locked).unwrap_or_default().iter().map(process)))),
+            ("latest", each(3, &|id| version(operation(id).and_then(|it| it.latest.as_ref())))),
+            ("msgs", set(messages)),
+        ]);
+        with_history(protocol, view.history)
+    })
+    .with_delayed_self_messages()
 }
 
 /// Returns `n` processes with read quorums of size `read`.

@@ -1,20 +1,23 @@
 //! The systems of [`synod::register::read_one`].
 
+use super::mapping::{each, script, with_history};
 use super::properties::{live, new_reads};
-use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, doing, hurried, read_only};
+use super::runs::{DESCENDING, PAIR, Scripts, TWICE, TWO_READERS, doing, hurried, read_only};
 use super::spec::{REGULAR, held, recording};
 use super::{AtLeastRegular, Value, atomic, regular};
 use crate::runs;
 use stateright::actor::Id;
+use synod::consistency::Operation::{Read, Write};
 use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::event::Data;
 use synod::link::fair_loss::FairLossLinks;
 use synod::register::read_one::{Message, ReadOne};
 use synod::stack::{Both, Either, Stack};
-use synod::system::System;
+use synod::system::{Faults, System};
 use synod_models_common::pictures::processes;
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::{addressed, number, process as number_of, set, variables};
+use synod_testkit::conformance::{Conformance, Suite};
 use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the read-one write-all register.
@@ -23,7 +26,7 @@ pub fn algorithm() -> Algorithm {
         .family("register")
         .summary("read-one write-all (ROWA): a regular register with local reads, given a perfect detector")
         .cases(Systems::all())
-        .conformance("Histories.tla", suite)
+        .conformance("ReadOne.tla", suite)
         .known_as("read-one write-all (ROWA) register", &["rowa", "read-one-write-all"])
         .view(|p| {
             Picture::new(if p.id() == 0 { "writer" } else { "reader" })
@@ -60,10 +63,37 @@ systems! {
     soak: soak(stopping(runs::soak(checked(5), 1), 4));
 }
 
-/// Returns the checks of conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Histories.tla`.
 pub fn suite() -> Suite {
     let twice = |processes, stops| held(REGULAR, stopping(recording(group(processes), TWICE), stops));
-    Suite::of(twice(3, 1).taking(154), twice(5, 3))
+    let problem = Suite::of(twice(3, 1).taking(154), twice(5, 3));
+    let busy: Scripts = &[&[Write(2), Read, Write(1), Write(3)], &[Read, Read, Read], &[]];
+    let explored = protocol(&[&[Write(1), Write(2)], &[Read]]).taking(568).besides("the reader's suspicions");
+    Suite::in_full_view(explored, protocol(busy).constant("Script", script(busy))).and(problem)
+}
+
+/// Maps three processes to `tla/register/ReadOne.tla`. The last may crash, and must have no script.
+fn protocol(scripts: Scripts) -> Conformance {
+    let system = stopping(recording(group(3), scripts), 1).crash_stop(Faults::at_most(1).among([2]));
+    Conformance::new("ReadOne", "MCReadOne", system, |view| {
+        let state = |id: Id| view.processes.get(id).state().map(|state| &state.layer);
+        let writer = state(Id::from(0)).expect("the writer does not crash");
+        let messages = view.messages.iter().filter(|sent| state(sent.to).is_some());
+        let messages = messages.filter_map(|sent| match sent.message {
+            Either::First(_) => None,
+            Either::Second(Message::Store(value)) => Some(addressed("store", sent, Some(("value", number(value))))),
+            Either::Second(Message::Stored) => Some(addressed("stored", sent, None)),
+        });
+        let protocol = variables([
+            ("value", each(3, &|id| number(state(id).and_then(|state| state.value).unwrap_or(0)))),
+            ("correct", set(writer.correct.iter().map(number_of))),
+            ("acked", set(writer.writing.map(|(_, holders)| holders).unwrap_or_default().iter().map(number_of))),
+            ("crashed", set((0..3).map(Id::from).filter(|id| state(*id).is_none()).map(number_of))),
+            ("msgs", set(messages)),
+        ]);
+        with_history(protocol, view.history)
+    })
+    .between(|step| Vec::from_iter(step.survived()))
 }
 
 type Process = Stack<ReadOne<Value>, Both<Oracle, FairLossLinks<Message<Value>>>>;

@@ -3,6 +3,7 @@
 use super::abd::invariants::{Replicated, checked_with, versions};
 use super::abd::properties::resumes;
 use super::lies::{self, INVENTED};
+use super::mapping::{each, script, with_history};
 use super::properties::live;
 use super::runs::{DESCENDING, PAIR, Scripts, TWICE, doing, hurried, read_only, restarted_reader, restarted_writer};
 use super::spec::{History, REGULAR, held, recording};
@@ -12,13 +13,16 @@ use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::event::{Data, processes};
 use synod::quorum::Byzantine;
+use synod::quorum::ProcessSet;
 use synod::register::Request;
 use synod::register::abd::{self, Message, Version};
 use synod::register::signed::Signed;
 use synod::signature::{Ideal, Signatures};
 use synod::system::{Faults, Network, Script, System};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
+use synod_testkit::live::any_network;
 use synod_testkit::soak;
 
 /// Returns the registry entry for the signed register.
@@ -27,7 +31,7 @@ pub fn algorithm() -> Algorithm {
         .family("register")
         .summary("regular register with signed versions, if fewer than a third of the replicas are Byzantine")
         .cases(Systems::all())
-        .conformance("Histories.tla", suite)
+        .conformance("Signed.tla", suite)
         .known_as("Byzantine register with signatures", &["byzantine-register", "dissemination-quorums"])
 }
 
@@ -62,10 +66,44 @@ systems! {
     soak_restarts: soak(checked(runs::soak_restarts(regular(group(4)), 1)));
 }
 
-/// Returns the checks of conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Histories.tla`.
 pub fn suite() -> Suite {
     let four = |scripts| held(REGULAR, lying(recording(group(4), scripts), History::has_write));
-    Suite::of(four(PAIR).taking(24), four(TWICE))
+    let problem = Suite::of(four(PAIR).taking(24), four(TWICE));
+    let busy: Scripts = &[&[Write(1), Write(2)], &[Read, Read], &[], &[]];
+    let explored = protocol(&[&[Write(1), Read]]).taking(489).besides("the Byzantine process's own steps");
+    Suite::in_full_view(explored, protocol(busy).constant("Script", script(busy))).and(problem)
+}
+
+/// Maps four processes to `tla/register/Signed.tla`, which knows a version by the number of its timestamp.
+fn protocol(scripts: Scripts) -> Conformance {
+    const BYZANTINE: usize = 3;
+
+    let system = lying(recording(group(4), scripts), History::has_write).network(any_network());
+    Conformance::new("Signed", "MCSigned", system, |view| {
+        let state = |id: Id| view.processes.get(id).state().expect("no process crashes");
+        let version = |it: &Option<Version<_>>| number(it.as_ref().map_or(0, |it| it.timestamp.number));
+        let progress = |id| match state(id).operation.as_ref().map(|operation| &operation.phase) {
+            Some(abd::Phase::Asking { answers }) => (answers.from, version(&answers.latest)),
+            Some(abd::Phase::Storing { holders, .. }) => (*holders, number(0)),
+            None => (ProcessSet::new(), number(0)),
+        };
+        let replies = view.messages.iter().filter(|sent| usize::from(sent.from.max(sent.to)) < BYZANTINE);
+        let replies = replies.filter_map(|sent| match &sent.message {
+            Message::Stored { timestamp } => Some(addressed("stored", sent, [("version", number(timestamp.number))])),
+            Message::Answer { query, version: it } => {
+                Some(addressed("answer", sent, [("query", number(query.number)), ("version", version(it))]))
+            }
+            Message::Ask { .. } | Message::Store { .. } => None,
+        });
+        let protocol = variables([
+            ("stored", each(BYZANTINE, &|id| version(&state(id).replica.version))),
+            ("replied", each(BYZANTINE, &|id| set(progress(id).0.iter().map(process)))),
+            ("latest", each(BYZANTINE, &|id| progress(id).1)),
+            ("replies", set(replies)),
+        ]);
+        with_history(protocol, view.history)
+    })
 }
 
 type Process = Signed<Value, Ideal>;

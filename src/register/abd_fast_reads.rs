@@ -26,9 +26,9 @@
 //! takes one round trip, however few replies contain that version. This helps only with four or more replicas: with
 //! three, the reader and one replica that holds the version already form a majority.
 //!
-//! **Checked by** systems of two to four processes, with crashes and recoveries; conformance of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. [Counterexamples](crate::counterexamples::abd_fast_reads) show
-//! what it does not guarantee.
+//! **Checked by** systems of two to four processes, with crashes and recoveries; conformance of its steps with one
+//! writer to `tla/register/AbdFastReads.tla`, and of the indications to `tla/register/Histories.tla`; and mutation
+//! testing. [Counterexamples](crate::counterexamples::abd_fast_reads) show what it does not guarantee.
 
 #![doc(alias("fast reads"))]
 

@@ -28,9 +28,9 @@
 //! **Deviations.** The source has four bits. It calls the register "unsafe", because of the values that were never
 //! written; by the usual definition it is safe.
 //!
-//! **Checked by** systems of a writer and a reader on a single copy, with crashes; conformance of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. In its [counterexample](crate::counterexamples::bitwise), a read
-//! returns a value that was never written.
+//! **Checked by** systems of a writer and a reader on a single copy, with crashes; conformance of its steps to
+//! `tla/register/Bitwise.tla`, and of the indications to `tla/register/Histories.tla`; and mutation testing. In its
+//! [counterexample](crate::counterexamples::bitwise), a read returns a value that was never written.
 
 #![doc(alias("multi-valued register", "binary register"))]
 
@@ -56,7 +56,7 @@ impl Bitwise {
 pub struct State {
     pending: Option<Request<u8>>,
     /// The bits that the pending read has found, or `None` while it has found only cells that were never written.
-    bits: Option<u8>,
+    pub bits: Option<u8>,
 }
 
 impl Layer for Bitwise {

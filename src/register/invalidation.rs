@@ -30,9 +30,9 @@
 //! **Deviations.** The source does not say that a write must wait until all invalidations are acknowledged. Without
 //! that, a read can miss a completed write.
 //!
-//! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. [Counterexamples](crate::counterexamples::invalidation) show
-//! what it does not guarantee.
+//! **Checked by** systems of two and three processes, with crashes; conformance of its steps to
+//! `tla/register/Invalidation.tla`, and of the indications to `tla/register/Histories.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::invalidation) show what it does not guarantee.
 
 #![doc(alias("write-invalidate", "cache coherence"))]
 

@@ -33,9 +33,9 @@
 //! **Deviations.** The cell from a process to itself is a local variable, and a read that finds no value writes
 //! nothing.
 //!
-//! **Checked by** systems of three processes on a single copy, with crashes; conformance of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. [Counterexamples](crate::counterexamples::many_readers) show
-//! what it does not guarantee.
+//! **Checked by** systems of three processes on a single copy, with crashes; conformance of its steps to
+//! `tla/register/ManyReaders.tla`, and of the indications to `tla/register/Histories.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::many_readers) show what it does not guarantee.
 
 #![doc(alias("SWMR", "multi-reader register"))]
 

@@ -29,9 +29,9 @@
 //!
 //! **Cost** with w writers: every operation takes w parallel cell reads; a write then takes one cell write.
 //!
-//! **Checked by** systems of two and three writers on a single copy, with crashes; conformance of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. [Counterexamples](crate::counterexamples::many_writers) show
-//! what it does not guarantee.
+//! **Checked by** systems of two and three writers on a single copy, with crashes; conformance of its steps to
+//! `tla/register/ManyWriters.tla`, and of the indications to `tla/register/Histories.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::many_writers) show what it does not guarantee.
 
 #![doc(alias("MWMR", "multi-writer register"))]
 

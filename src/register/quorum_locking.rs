@@ -30,8 +30,8 @@
 //! **Deviations.** The source does not specify which quorum to lock. Here a process picks itself and its successors in
 //! cyclic ID order until they form a quorum. All locks are exclusive.
 //!
-//! **Checked by** systems of two and three processes over two quorum systems, with crashes; conformance of the
-//! indications to `tla/register/Histories.tla`; and mutation testing.
+//! **Checked by** systems of two and three processes over two quorum systems, with crashes; conformance of its steps to
+//! `tla/register/QuorumLocking.tla`, and of the indications to `tla/register/Histories.tla`; and mutation testing.
 //! [Counterexamples](crate::counterexamples::quorum_locking) show what it does not guarantee.
 
 #![doc(alias("quorum locking"))]

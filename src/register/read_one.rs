@@ -28,8 +28,8 @@
 //!
 //! **Cost** with n processes: a write takes 2(n-1) messages in one round trip; a read takes none. Nothing is persisted.
 //!
-//! **Checked by** systems of two and three processes, with crashes and a false suspicion; conformance of the
-//! indications to `tla/register/Histories.tla`; and mutation testing.
+//! **Checked by** systems of two and three processes, with crashes and a false suspicion; conformance of its steps to
+//! `tla/register/ReadOne.tla`, and of the indications to `tla/register/Histories.tla`; and mutation testing.
 //! [Counterexamples](crate::counterexamples::read_one) show what it does not guarantee.
 
 #![doc(alias("ROWA", "read-one write-all"))]

@@ -39,9 +39,9 @@
 //! **Bad input**: the constructor returns an error if there are too many Byzantine processes for the group size. Forged
 //! messages are ignored.
 //!
-//! **Checked by** systems of two to four processes, with restarts or a Byzantine process; conformance of the
-//! indications to `tla/register/Histories.tla`; and mutation testing. [Counterexamples](crate::counterexamples::signed)
-//! show what it does not guarantee.
+//! **Checked by** systems of two to four processes, with restarts or a Byzantine process; conformance of its steps to
+//! `tla/register/Signed.tla`, and of the indications to `tla/register/Histories.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::signed) show what it does not guarantee.
 
 #![doc(alias("Byzantine quorum register"))]
 

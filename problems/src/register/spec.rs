@@ -45,7 +45,8 @@ impl History {
         self.0.iter().any(|called| called.write.is_some_and(|(_, written)| written == value))
     }
 
-    fn state(&self) -> State {
+    /// Returns the state of `Histories.tla`, whose only variable is `history`.
+    pub fn state(&self) -> State {
         let operation = |called: &Called| {
             let (cell, value) = called.write.unwrap_or_default();
             record([
