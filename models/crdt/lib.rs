@@ -194,6 +194,29 @@ impl Copies {
         pairs.is_empty()
     }
 
+    /// Returns the ID of the edit that added `letter`, unless it is of the initial value.
+    fn origin(&self, letter: char) -> Option<Dot> {
+        self.editors.iter().enumerate().find_map(|(author, editor)| {
+            let index = editor.edits.iter().position(|(added, _)| added.contains(&letter))?;
+            Some(Dot { author: author.into(), number: index as u64 + 1 })
+        })
+    }
+
+    /// Returns each edit that is split in some replica, with the origin of each other letter that stands within it.
+    fn splits(&self) -> Vec<(Dot, Option<Dot>)> {
+        let mut splits = Vec::new();
+        for editor in self.up() {
+            let origins = Vec::from_iter(editor.letters.iter().map(|letter| self.origin(*letter)));
+            for (index, origin) in origins.iter().enumerate() {
+                let Some(edit) = *origin else { continue };
+                let rest = &origins[index + 1..];
+                let gap = rest.iter().position(|other| other == origin).unwrap_or(0);
+                splits.extend(rest[..gap].iter().map(|other| (edit, *other)));
+            }
+        }
+        splits
+    }
+
     /// Returns `true` if two replicas have seen the same non-empty set of edits.
     fn has_met(&self) -> bool {
         self.up()
@@ -235,6 +258,25 @@ where
     lossless(converging(actors, Some(first), false, edits))
         .always("replicas agree on the order of elements")
         .history(Copies::has_one_order)
+}
+
+/// Adds the invariant that only an author who has seen an edit can put a letter between two of its letters.
+///
+/// It reads the author's current version, so the history needs no version for each edit. A search loses nothing by
+/// that: if an edit splits a concurrent one, it also does so in a run in which its author receives nothing more.
+pub fn keeping_edits_together<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
+    system
+        .always("the characters of one edit stay together")
+        .given(history(|copies: &Copies| !copies.splits().is_empty()))
+        .history(|copies| {
+            copies.splits().into_iter().all(|(edit, within)| {
+                within.is_some_and(|within| {
+                    let seen = &copies.editors[usize::from(within.author)].version;
+                    // An author that is down or recovering has forgotten both edits.
+                    edit.is_in(seen) || !within.is_in(seen)
+                })
+            })
+        })
 }
 
 /// Adds the invariant that a replica contains every element that the edits it has seen added and did not remove.

@@ -3,11 +3,11 @@
 mod protocol;
 mod textbook;
 
-use super::replicas::{eventually_identical, identical, log_based, state_based};
+use super::replicas::{OnLog, eventually_identical, identical, log_based, state_based};
 use super::runs;
 use super::runs::{briefly, causal, logged, lossy, restarting, splicing, typing, whole};
 use super::spec::{LOSSLESS, held};
-use super::{Copies, Edits, list};
+use super::{Copies, Edits, keeping_edits_together, list};
 use synod::crdt::state_based::StateBased;
 use synod::crdt::text::{Run, Text};
 use synod::crdt::{Crdt, Dot, Mergeable, Splice, Versioned};
@@ -51,9 +51,9 @@ systems! {
     /// as `words_stay_together`, with abbreviated positions
     words_stay_together_below_anchor: verified(1_233, lossy(typing_words_in(nested(34))));
     /// edits insert, replace and delete two characters at once, also within each other
-    range_edits: verified(463, editing("BCD", splicing()));
+    range_edits: verified(463, keeping_edits_together(editing("BCD", splicing())));
     /// the edits of `range_edits`, by two processes that exchange full states
-    state_based_range_edits: verified(1_328, lossy(merging(Text::from("BCD"), splicing())));
+    state_based_range_edits: verified(1_328, keeping_edits_together(lossy(merging(Text::from("BCD"), splicing()))));
     /// two processes edit a text whose next position is the first to be abbreviated
     long_position_ids: verified(653, broadcasting(nested(31), typing(3, &["ab", "x"])));
     /// two processes edit a text with abbreviated positions, and one deletes the other's anchor
@@ -65,9 +65,7 @@ systems! {
     /// as `state_based_restarts`, but no process crashes
     liveness: verified(829, eventually_identical(over_fair_links(merging(nested(34), retyping())), |copy| copy));
     /// three replicas on a compacted log make random edits, with all faults
-    soak: soak(
-        runs::soak(log_based(list(runs::three_logged(Text::from("123")), "123", runs::random_splices()), letters)),
-    );
+    soak: soak(soaked_log());
     /// three state-based replicas, of which two edit concurrently and one may restart
     three_replicas_restart: verified(933, runs::recovering(three_replicas(&["a", "-"])));
     /// the author of an edit may crash: the other two replicas converge
@@ -174,8 +172,13 @@ fn three_replicas(words: &[&str]) -> System<StateBased<Text>, Copies> {
     state_based(list(runs::three_merging(Text::from("B")), "B", typing(1, words)), letters)
 }
 
+fn soaked_log() -> System<OnLog<Text>, Copies> {
+    let system = list(runs::three_logged(Text::from("123")), "123", runs::random_splices());
+    runs::soak(log_based(keeping_edits_together(system), letters))
+}
+
 fn soaked_states() -> System<StateBased<Text>, Copies> {
-    let system = list(runs::three_merging(nested_with("12", 30)), "12", runs::random_splices());
+    let system = keeping_edits_together(list(runs::three_merging(nested_with("12", 30)), "12", runs::random_splices()));
     runs::restorable(eventually_identical(runs::soak(state_based(system, letters)), |copy| copy))
 }
 
