@@ -3,14 +3,17 @@
 use super::replicas::{eventually_identical, identical, log_based, state_based};
 use super::runs;
 use super::runs::{briefly, logged, lossy, putting, restarting, unordered, whole};
-use super::spec::{LOSSY, held};
+use super::semantics::version;
+use super::spec::{LOSSY, elements, held, of_map, with_words};
 use super::{Copies, lossless, single_valued};
+use synod::crdt::MergeableMap;
 use synod::crdt::last_writer::LastWriter;
 use synod::crdt::state_based::StateBased;
 use synod::event::Module;
 use synod::system::{Network, System};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use synod_testkit::live::over_fair_links;
 
 /// Returns the registry entry for the last-writer-wins (LWW) map.
@@ -19,7 +22,7 @@ pub fn algorithm() -> Algorithm {
         .family("crdt")
         .summary("last-writer-wins (LWW) map CRDT: the write with the highest timestamp wins")
         .cases(Systems::all())
-        .conformance("Convergence.tla", suite)
+        .conformance("LastWriter.tla", suite)
         .known_as("last-writer-wins (LWW) map", &["lww", "lww-map", "last-writer-wins"])
 }
 
@@ -59,10 +62,29 @@ systems! {
     soak_state_based: soak(soaked_states());
 }
 
-/// Returns the suite that checks conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Convergence.tla`.
 pub fn suite() -> Suite {
     let writing = |words: &[&str]| held(LOSSY, broadcasting(words).network(Network::fifo()));
-    Suite::in_full_view(writing(&["a-", "b"]).taking(46), writing(&["a-", "bB-", "c"]))
+    let problem = Suite::in_full_view(writing(&["a-", "b"]).taking(46), writing(&["a-", "bB-", "c"]));
+    let explored = protocol(merging(&["a-", "b"]), &[false]).taking(224).besides("states that bring nothing new");
+    let words = ["aA-", "Bb-", "c"];
+    Suite::in_full_view(explored, with_words(protocol(three_replicas(&words), &[false, true]), &words)).and(problem)
+}
+
+/// Maps replicas that write `keys` to `tla/crdt/LastWriter.tla`.
+fn protocol(system: System<StateBased<Map>, Copies>, keys: &'static [bool]) -> Conformance {
+    of_map("LastWriter", "MCLastWriter", system, move |copy, n| {
+        let write = |key| {
+            let write = copy.value.entries().get(key);
+            record([
+                ("time", number(write.map_or(0, |it| it.timestamp.time))),
+                ("author", write.map_or(number(0), |it| process(it.timestamp.process))),
+                ("value", elements(write.and_then(|it| it.value.as_ref()))),
+            ])
+        };
+        // The keys are numbered from 0, like processes.
+        record([("version", version(&copy.version, n)), ("writes", by_process(keys.iter().map(write)))])
+    })
 }
 
 type Map = LastWriter<bool, char>;

@@ -3,14 +3,17 @@
 use super::replicas::{eventually_identical, identical, log_based, state_based};
 use super::runs;
 use super::runs::{briefly, causal, logged, lossy, putting, restarting, unordered, whole};
-use super::spec::{LOSSLESS, held};
+use super::semantics::version;
+use super::spec::{LOSSLESS, held, of_map, with_words};
 use super::{Copies, lossless, map};
+use synod::crdt::MergeableMap;
 use synod::crdt::multi_value::MultiValue;
 use synod::crdt::state_based::StateBased;
 use synod::event::Module;
 use synod::system::System;
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use synod_testkit::live::over_fair_links;
 
 /// Returns the registry entry for the multi-value register (MVR) map.
@@ -19,7 +22,7 @@ pub fn algorithm() -> Algorithm {
         .family("crdt")
         .summary("multi-value map CRDT: concurrent writes to a key are all kept")
         .cases(Systems::all())
-        .conformance("Convergence.tla", suite)
+        .conformance("MultiValue.tla", suite)
         .known_as("multi-value register (MVR) map", &["mvr", "mv-register"])
 }
 
@@ -50,10 +53,34 @@ systems! {
     soak_state_based: soak(soaked_states());
 }
 
-/// Returns the suite that checks conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Convergence.tla`.
 pub fn suite() -> Suite {
+    const UNSEEN: &str = "states that bring nothing new";
     let writing = |words: &[&str]| held(LOSSLESS, broadcasting(words));
-    Suite::of(writing(&["a-", "b"]).taking(50), writing(&["a-", "b-", "c"]))
+    let problem = Suite::of(writing(&["a-", "b"]).taking(50), writing(&["a-", "b-", "c"]));
+    let explored = protocol("MCMultiValue", merging(&["a-", "b"])).taking(220).besides(UNSEEN);
+    let two_keys = protocol("MCMultiValueOneWriter", merging(&["aB", ""])).taking(14).besides(UNSEEN);
+    let words = ["aA-", "Bb-", "c"];
+    let sampled = with_words(protocol("MCMultiValue", three_replicas(&words)), &words);
+    Suite::in_full_view(explored, sampled).exhaustive(two_keys).and(problem)
+}
+
+/// Maps the replicas to `tla/crdt/MultiValue.tla`.
+fn protocol(run: &'static str, system: System<StateBased<Map>, Copies>) -> Conformance {
+    of_map("MultiValue", run, system, |copy, n| {
+        let mut siblings = Vec::new();
+        for (key, values) in copy.value.entries().iter() {
+            for (dot, letter) in values {
+                siblings.push(record([
+                    ("key", number(*key)),
+                    ("value", string(&letter.to_string())),
+                    ("author", process(dot.author)),
+                    ("number", number(dot.number)),
+                ]));
+            }
+        }
+        record([("version", version(&copy.version, n)), ("siblings", set(siblings))])
+    })
 }
 
 type Map = MultiValue<bool, char>;

@@ -29,8 +29,9 @@
 //! Here a write gets a larger timestamp than the key's current one. No physical clock is read, so none can go
 //! backwards.
 //!
-//! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of the indications to
-//! `tla/crdt/Convergence.tla`; the harnesses `proofs/crdt/last_writer.rs` and `proofs/crdt.rs`; and mutation testing.
+//! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of its edits and
+//! merges to `tla/crdt/LastWriter.tla`, and of the indications to `tla/crdt/Convergence.tla`; the harnesses
+//! `proofs/crdt/last_writer.rs` and `proofs/crdt.rs`; and mutation testing.
 //! [Counterexamples](crate::counterexamples::last_writer) show what it does not guarantee.
 
 #![doc(alias("LWW", "LWW map", "LWW register", "last writer wins"))]

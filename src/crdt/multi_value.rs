@@ -28,9 +28,10 @@
 //! **Deviations.** The source gives each value a vector clock. Here a value carries the ID (dot) of its write, and the
 //! replica's version vector shows which writes were replaced. So a removed key leaves no tombstone.
 //!
-//! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of the indications to
-//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing.
-//! [Counterexamples](crate::counterexamples::multi_value) show what it does not guarantee.
+//! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of its edits and
+//! merges to `tla/crdt/MultiValue.tla`, and of the indications to `tla/crdt/Convergence.tla`; the harness
+//! `proofs/crdt.rs`; and mutation testing. [Counterexamples](crate::counterexamples::multi_value) show what it does not
+//! guarantee.
 
 #![doc(alias("MV register", "multi-value register", "siblings"))]
 

@@ -1,6 +1,7 @@
 //! The systems of [`synod::crdt::state_based`].
 
 mod many_keys;
+mod protocol;
 mod steps;
 
 use super::replicas::{eventually_identical, identical, is_saved, mirrored};
@@ -27,7 +28,7 @@ pub fn algorithm() -> Algorithm {
         .family("crdt")
         .summary("state-based CRDT replication: each process periodically sends its state and merges others'")
         .cases(Systems::all())
-        .conformance("Convergence.tla", suite)
+        .conformance("StateBased.tla", suite)
         .known_as("state-based CRDT replication", &["cvrdt", "anti-entropy", "merged"])
 }
 
@@ -97,12 +98,12 @@ systems! {
     ).slow();
 }
 
-/// Returns the suite that checks conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Convergence.tla`.
 pub fn suite() -> Suite {
     let whole = |words| held(LOSSY, lossy(writing(words)));
     let mut suite = Suite::of(whole(&["a-", "b"]).taking(51), whole(&["a-", "b-", "c"]));
     suite.sampled.push(held(LOSSLESS, exchanging(0, &["a-", "b"]).firings(3).network(Network::fifo())));
-    suite
+    protocol::suite().and(suite)
 }
 
 type Map = LastWriter<bool, char>;

@@ -39,8 +39,9 @@
 //! **Bad input**: an edit is refused if its result might not [fit into a message](StateBased::message_limit).
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
-//! the indications to `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing.
-//! [Counterexamples](crate::counterexamples::state_based) show what it does not guarantee.
+//! the exchange of whole states to `tla/crdt/StateBased.tla`, and of the indications to `tla/crdt/Convergence.tla`; the
+//! harness `proofs/crdt.rs`; and mutation testing. [Counterexamples](crate::counterexamples::state_based) show what it
+//! does not guarantee.
 
 #![doc(alias("state-based CRDT", "CvRDT"))]
 
