@@ -1,12 +1,13 @@
 //! The systems of [`synod::link::handshake`].
 
 use std::collections::{BTreeMap, BTreeSet};
-use synod::link::handshake::{Connection, Handshake, Open, Opened, Unanswered};
+use synod::link::handshake::{Connection, Handshake, Message, Open, Opened, Unanswered};
 use synod::stateright::actor::Id;
-use synod::system::{Faults, Network, Observation, ObservationOf, Processes, Script, System, history, processes};
+use synod::system::{Faults, Network, Observation, ObservationOf, Processes, Script, System, View, history, processes};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::value::*;
-use synod_testkit::conformance::{Conformance, Suite};
+use synod_testkit::conformance::{Conformance, SpecState, Suite, Transition};
+use synod_testkit::live::any_network;
 use synod_testkit::soak;
 use synod_testkit::view::Picture;
 
@@ -16,7 +17,7 @@ pub fn algorithm() -> Algorithm {
         .family("link")
         .summary("three-way handshake: opens a connection, and never opens one for a stale request")
         .cases(Systems::all())
-        .conformance("Handshake.tla", suite)
+        .conformance("ThreeWayHandshake.tla", suite)
         .known_as("three-way handshake", &["three-way-handshake"])
         .view(|p| Picture::new("peer").rows(p, &["opening=asked", "connected=agreed"]))
 }
@@ -42,10 +43,10 @@ systems! {
     soak: soak(soaked());
 }
 
-/// Returns the suite that checks conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Handshake.tla`.
 pub fn suite() -> Suite {
     let crashes = Faults::at_most(2).among([1]);
-    Suite {
+    let problem = Suite {
         // Two requests are made, 1 + 3, each is opened, 4, and accepted, 6.
         instances: vec![
             conformance(asking(system(network()), 0, 2))
@@ -55,7 +56,10 @@ pub fn suite() -> Suite {
         walks: 100,
         sampled: vec![conformance(asking(system(network().fair_loss()).crash_recovery(crashes), 0, 2))],
         mutants: Vec::new(),
-    }
+    };
+    let sampled = protocol(4, 8, 3).constant("Requests", number(4)).constant("Numbers", number(8));
+    Suite::in_full_view(protocol(2, 2, 1).taking(693).besides("duplicates, timeouts and recoveries"), sampled)
+        .and(problem)
 }
 
 /// One end of a connection: the initiator, the responder, and the connection numbers.
@@ -216,6 +220,69 @@ fn conformance(system: System<Handshake, Seen>) -> Conformance {
             ("accepted", set(accepted.iter().map(number_of))),
         ])
     })
+}
+
+/// Checks conformance to the protocol. Process 0 makes `requests`, and process 1 uses at most `numbers`.
+fn protocol(requests: usize, numbers: u64, crashes: u8) -> Conformance {
+    let system = asking(system(any_network()), 0, requests)
+        .crash_recovery(crashes)
+        .explore_while("the responder has numbers left")
+        .processes(move |all| all.get(Id::from(1)).storage.unwrap_or(0) <= numbers);
+    Conformance::new("ThreeWayHandshake", "MCThreeWayHandshake", system, state).between(parts)
+}
+
+fn state(view: View<'_, Handshake, Seen>) -> SpecState {
+    // The specification counts from 1, so that 0 can mean "none".
+    let pair = |it: Connection| tuple([it.asking + 1, it.agreeing + 1].map(number));
+    let request = |asking: u64| tuple([asking + 1, 0].map(number));
+    let [initiator, responder] = [0, 1].map(|id| view.processes.get(Id::from(id)));
+    let current = match initiator.state().and_then(|state| state.asked.get(&Id::from(1))) {
+        Some(asked) => asked.open.map_or(request(asked.number), pair),
+        None => tuple([0, 0].map(number)),
+    };
+    let mut opened = Vec::from_iter(view.history.opened.iter().map(|end| pair(end.2)));
+    let mut messages = Vec::new();
+    for sent in view.messages.iter() {
+        let (kind, connection) = match sent.message {
+            Message::Ask(asking) => ("ask", request(asking)),
+            Message::Agree(connection) => ("agree", pair(connection)),
+            Message::Confirm(connection) => {
+                // A crash may have cut off the indication.
+                opened.push(pair(connection));
+                ("confirm", pair(connection))
+            }
+            Message::Refuse(connection) => ("refuse", pair(connection)),
+        };
+        messages.push(record([("type", string(kind)), ("connection", connection)]));
+    }
+    let agreed = responder.state().map_or(set([]), |state| set(state.agreed.iter().map(|(_, it)| pair(*it))));
+    variables([
+        ("asking", number(initiator.storage.unwrap_or(0))),
+        ("current", current),
+        ("agreeing", number(responder.storage.unwrap_or(0))),
+        ("agreed", agreed),
+        ("msgs", set(messages)),
+        ("opened", set(opened)),
+        ("accepted", set(view.history.accepted.iter().map(|end| pair(end.2)))),
+    ])
+}
+
+/// Splits a step into the handler's change of state, the message that leaves, and the crash, if there is one.
+fn parts(step: &Transition<'_>) -> Vec<SpecState> {
+    let handled = step.survived().unwrap_or_else(|| step.after().clone());
+    // If a crash has left no trace of an opened or accepted connection, the step is only the crash.
+    if ["opened", "accepted"].iter().any(|name| handled[*name] != step.after()[*name]) {
+        return Vec::new();
+    }
+    let with_messages_of = |other: &SpecState| {
+        let mut state = handled.clone();
+        state.insert("msgs".to_string(), other["msgs"].clone());
+        state
+    };
+    let mut states = vec![with_messages_of(step.before()), with_messages_of(step.after())];
+    states.dedup();
+    states.retain(|state| state != step.before() && state != step.after());
+    states
 }
 
 fn soaked() -> System<Handshake, Seen> {

@@ -42,8 +42,9 @@
 //! to treat the reply to an old request; here it is refused. Closing a connection is not implemented.
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
-//! the requested, opened and accepted connections to `tla/link/Handshake.tla`; and mutation testing.
-//! [Counterexamples](crate::counterexamples::handshake) show what it does not guarantee.
+//! its steps to `tla/link/ThreeWayHandshake.tla`, and of the requested, opened and accepted connections to
+//! `tla/link/Handshake.tla`; and mutation testing. [Counterexamples](crate::counterexamples::handshake) show what it
+//! does not guarantee.
 
 use crate::event::{Emit, Event};
 use serde::{Deserialize, Serialize};
