@@ -12,6 +12,7 @@ use synod_testkit::Algorithm;
 use synod_testkit::view::Picture;
 
 pub mod spec;
+mod transparency;
 
 /// Returns the registry entry for the Chandy-Lamport snapshot.
 pub fn algorithm() -> Algorithm {
@@ -38,25 +39,37 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// a single process, whose snapshot is its own state
-    one_process: verified(2, system(group([1]), 1, [0]).network(Network::fifo()));
+    one_process: verified(2, checked([1], [0]));
     /// two processes without coins exchange only markers
-    markers_only: verified(4, system(group([0, 0]), 0, [0]).network(Network::fifo()));
+    markers_only: verified(4, checked([0, 0], [0]));
     /// two processes with one coin each, and one snapshot
-    two_processes: verified(155, late(system(group([1, 1]), 2, [0]).network(Network::fifo())));
+    two_processes: verified(155, late(checked([1, 1], [0])));
     /// three processes and two coins
-    three_processes: verified(7_324, late(system(group([1, 1, 0]), 2, [0]).network(Network::fifo())));
+    three_processes: verified(7_324, late(checked([1, 1, 0], [0])));
     /// both processes start a snapshot
-    two_initiators: verified(304, late(system(group([1, 0]), 1, [0, 1]).network(Network::fifo())));
+    two_initiators: verified(304, late(checked([1, 0], [0, 1])));
     /// two of three processes start a snapshot, so that their markers overlap on every link
-    three_processes_two_initiators: verified(60_220, system(group([1, 0, 0]), 1, [0, 1]).network(Network::fifo()));
+    three_processes_two_initiators: verified(60_220, checked([1, 0, 0], [0, 1]));
     /// one process starts two snapshots
-    two_snapshots: verified(172, late(system(group([1, 0]), 1, [0, 0]).network(Network::fifo())));
+    two_snapshots: verified(172, late(checked([1, 0], [0, 0])));
     /// a process is asked to pay, and chooses the recipient
-    application_request: verified(2_602, paying(system(group([1, 0, 0]), 1, [1]).network(Network::fifo())));
+    application_request: verified(2_602, paying(checked([1, 0, 0], [1])));
     /// links reorder messages: expects that a coin and a marker overtake each other
     reordering_breaks_consistency: violated(82, "consistency", 4, system(group([1, 1]), 2, [0]));
     /// five processes pass seven coins, while four of them start eight overlapping snapshots
     soak: soak(soaked());
+}
+
+/// Returns processes with these `coins` on FIFO links. Each entry of `asked` requests a snapshot from that process.
+fn checked<const N: usize, const M: usize>(coins: [u8; N], asked: [usize; M]) -> System<Process, Snapshots> {
+    transparent(system(group(coins), coins.iter().sum(), asked).network(Network::fifo()), group(coins), coins.into())
+}
+
+fn transparent(system: System<Process, Snapshots>, group: Vec<Process>, coins: Vec<u8>) -> System<Process, Snapshots> {
+    system.always("transparency").each_process(move |id, process| {
+        let purse = Purse { processes: group.len(), coins: coins[usize::from(id)] };
+        process.state().is_none_or(|state| transparency::is_transparent(&group[usize::from(id)], &purse, id, state))
+    })
 }
 
 /// Process 0 is asked to pay. On its own it pays only the next process, so only this request can pay process 2.
