@@ -3,12 +3,13 @@
 pub mod spec;
 
 use crate::release::{LockState, Programs, Run, race_free, runs, system, with_locks};
+use std::collections::BTreeSet;
 use std::num::NonZeroU64;
 use synod::shared_memory::lazy_release::{LazyRelease, State};
 use synod::shared_memory::release::Operation::{Acquire, Read, Release, Write};
 use synod::shared_memory::release::{Config, Lock};
 use synod::stateright::actor::Id;
-use synod::system::System;
+use synod::system::{System, View};
 use synod_testkit::Algorithm;
 
 /// Returns the registry entry for lazy release consistency.
@@ -55,7 +56,9 @@ systems! {
         4_454, checked(collected(race_free(collecting(Config::new(3).max_message_bytes(0)), TWO_AUTHORS))),
     );
     /// any one of three processes may crash: completed operations are release consistent
-    crash: verified(1_344, checked(runs::stops(Lazy::new)));
+    crash: verified(1_344, checked(surviving(runs::stops(Lazy::new))));
+    /// three processes use three locks, two of them nested, and one collects; any may crash, and other locks still work
+    crash_spares_other_locks: verified(33_623, checked(three_locks()));
     /// a process that uses no lock crashes during a collection: the others finish
     bystander_crashes: verified(431, checked(runs::one_stops(collecting, 2)));
     /// a process reads without the lock: expects a stale value
@@ -131,6 +134,39 @@ fn collected(system: System<Lazy, Run>) -> System<Lazy, Run> {
     system
         .eventually_always("all diffs are discarded")
         .processes(|all| all.states().all(|(_, state)| state.log.entries().len() == 0))
+}
+
+/// Requires that each live process finishes its program, unless it waits for a lock that the crash has blocked.
+fn surviving(system: System<Lazy, Run>) -> System<Lazy, Run> {
+    system.eventually_always("a crash blocks no other lock").everything(|view| {
+        let blocked = view.history.blocked_locks(lost_locks(view));
+        view.processes.states().all(|(id, _)| {
+            view.history.remaining[usize::from(id)] == 0
+                || view.history.awaited_lock(id).is_some_and(|lock| blocked.contains(&lock))
+        })
+    })
+}
+
+fn lost_locks(view: View<'_, Lazy, Run>) -> BTreeSet<Lock> {
+    let config = Config::new(view.processes.count());
+    let crashed = view.processes.iter().filter(|(_, process)| !process.is_up());
+    crashed.flat_map(|(id, _)| view.history.locks_lost_with(&config, id)).collect()
+}
+
+/// Process `i` manages lock `i`. If process 2 crashes, process 1 may wait for lock 2 forever, and keep lock 1.
+fn three_locks() -> System<Lazy, Run> {
+    const PROGRAMS: Programs = &[
+        &[Acquire(0), Write(0, 1), Release(0), Acquire(1), Release(1)],
+        &[Acquire(1), Acquire(2), Release(1)],
+        &[Acquire(0), Read(0), Release(0)],
+    ];
+    surviving(race_free(collecting(Config::new(3)), PROGRAMS).without_property("termination").crash_stop(1))
+        .sometimes("a crash blocks a lock through its live holder")
+        .everything(|view| {
+            let lost = lost_locks(view);
+            let is_indirect = |lock| !lost.contains(&lock) && view.history.blocked_locks(lost.clone()).contains(&lock);
+            view.processes.states().any(|(id, _)| view.history.awaited_lock(id).is_some_and(is_indirect))
+        })
 }
 
 fn racing() -> System<Lazy, Run> {

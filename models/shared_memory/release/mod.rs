@@ -9,6 +9,7 @@ pub use sessions::{Effect, Sessions};
 use spec::HappensBefore;
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
+use std::iter::successors;
 use synod::consistency::release::ReleaseConsistent;
 use synod::event::Module;
 use synod::shared_memory::release::{Address, Config, Lock, Operation, Request, Response};
@@ -31,6 +32,8 @@ pub struct Run {
     checker: ReleaseConsistent<usize>,
     /// The memory of a sequential machine that executes the operations in the order in which they take effect.
     sequential: BTreeMap<Address, usize>,
+    /// The process that has acquired each lock last.
+    last_holders: BTreeMap<Lock, Id>,
     /// The names of the violated properties.
     violated: BTreeSet<&'static str>,
     /// Whether a read has differed from that of the sequential machine.
@@ -52,6 +55,29 @@ impl Run {
     /// Returns `true` if the run has no data race.
     pub fn is_race_free(&self) -> bool {
         self.checker.is_race_free()
+    }
+
+    /// Returns the lock that a process waits for, or waited for when it crashed.
+    pub fn awaited_lock(&self, process: Id) -> Option<Lock> {
+        self.sessions.awaited_lock(process)
+    }
+
+    /// Returns the locks that the `crashed` process manages, last held or waits for.
+    pub fn locks_lost_with(&self, config: &Config, crashed: Id) -> BTreeSet<Lock> {
+        let is_lost = |lock: &Lock| {
+            config.manager(*lock) == crashed
+                || self.last_holders.get(lock) == Some(&crashed)
+                || self.awaited_lock(crashed) == Some(*lock)
+        };
+        (0..LOCKS as Lock).filter(is_lost).collect()
+    }
+
+    /// Returns the `lost` locks, and those whose holder waits for one of them, directly or through other holders.
+    pub fn blocked_locks(&self, lost: BTreeSet<Lock>) -> BTreeSet<Lock> {
+        let next = |lock: &Lock| self.awaited_lock(self.checker.holder(*lock)?);
+        // A deadlock is a cycle, so the chain must be cut.
+        let is_blocked = |lock: &Lock| successors(Some(*lock), next).take(LOCKS).any(|lock| lost.contains(&lock));
+        (0..LOCKS as Lock).filter(is_blocked).collect()
     }
 
     fn has_read_a_value(&self) -> bool {
@@ -85,7 +111,8 @@ impl Run {
                 self.has_stale_read |= effect.read.as_ref() != self.sequential.get(&address);
                 self.reads[usize::from(effect.process)].push(effect.read);
             }
-            Operation::Acquire(_) | Operation::Release(_) => {}
+            Operation::Acquire(lock) => _ = self.last_holders.insert(lock, effect.process),
+            Operation::Release(_) => {}
         }
     }
 }

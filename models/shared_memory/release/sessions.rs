@@ -87,6 +87,14 @@ impl<V: Data> Sessions<V> {
         Ok(read.map(|read| Effect { process, operation, read }).into_iter().chain(self.next_release(process)).collect())
     }
 
+    /// Returns the lock that the oldest pending request of a process acquires.
+    pub fn awaited_lock(&self, process: Id) -> Option<Lock> {
+        match self.pending.get(&process)?.front()? {
+            (Request { operation: Operation::Acquire(lock), .. }, None) => Some(*lock),
+            _ => None,
+        }
+    }
+
     fn next_release(&self, process: Id) -> Option<Effect<V>> {
         let (Request { operation, .. }, refusal) = self.pending.get(&process)?.front()?;
         let is_release = matches!(operation, Operation::Release(_)) && refusal.is_none();

@@ -20,8 +20,9 @@
 //!
 //! **Guarantees** the [properties of release consistency](super::release), so programs without data races are
 //! sequentially consistent. Processes that have applied the same diffs agree on every word, even after data races. A
-//! read without a lock may be stale indefinitely. A crash blocks the locks that the process manages, last held or waits
-//! for, and stops garbage collection; other locks keep working.
+//! read without a lock may be stale indefinitely. A crash stops garbage collection, and blocks the locks that the
+//! process manages, last held or waits for. A process that then waits for a blocked lock blocks those that it holds.
+//! All other locks keep working.
 //!
 //! **Model**: asynchronous crash-stop processes; perfect links.
 //!
