@@ -1,9 +1,11 @@
-//! The invariants on the state of the servers. Every system has them.
+//! The invariants on the state of the servers. Every system has them, or those on reads if it has such reads.
 
-use super::properties::{Database, History, shards};
+use super::properties::{Database, History, Node, shards};
 use crate::Transaction;
+use std::fmt;
 use std::time::Duration;
 use synod::stack::Either;
+use synod::system::Processes;
 use synod::transaction::spanner::Name;
 use synod::transaction::spanner::shard::State;
 use synod_testkit::view::Field;
@@ -46,6 +48,50 @@ pub fn invariants(system: Database, groups: usize, replicas: usize) -> Database 
                 shards(view.processes).all(|shard| shard.version(key, Duration::MAX).is_none_or(|(_, it)| it != value))
             })
         })
+}
+
+/// Adds the invariant of a system with read-only transactions.
+pub fn with_prompt_reads(system: Database) -> Database {
+    system.always("a read waits only for the safe time or a prepared writer").each_process(|_, process| {
+        let Some(Either::First(state)) = process.state() else { return true };
+        Field::inspect(&state.below, &|server| {
+            let mut reads = server.get("reads.keys").items().into_iter();
+            reads.all(|read| timestamp(read) > safe_time(server) || has_prepared_writer(server, read))
+        })
+    })
+}
+
+/// Returns `true` if a server has a pending read whose key a transaction is prepared to write.
+pub fn has_blocked_read(processes: Processes<'_, Node>) -> bool {
+    processes.states().any(|(_, state)| {
+        let Either::First(state) = state else { return false };
+        Field::inspect(&state.below, &|server| {
+            server.get("reads.keys").items().into_iter().any(|read| has_prepared_writer(server, read))
+        })
+    })
+}
+
+/// Returns the timestamp of an entry of `reads.keys`, which is the first part of the entry's key.
+fn timestamp(read: Field<'_>) -> f64 {
+    let key = fmt::from_fn(|f| f.write_str(read.key()));
+    Field::read(&key, |key| key.item(0).seconds()).expect("a read has a timestamp")
+}
+
+/// A leaseholder whose inputs are all applied may serve its whole lease. Any other replica serves the closed time.
+fn safe_time(server: Field<'_>) -> f64 {
+    let shard = server.get("log.shard");
+    let has_lease = shard.get("holder").text() == server.get("holder").text();
+    let expiry = shard.get("lease").item(0).seconds().filter(|_| has_lease && server.get("in_flight").text() == "0");
+    shard.get("closed").seconds().expect("a shard has a closed time").max(expiry.unwrap_or_default())
+}
+
+/// This reads the writes of each transaction and not the lock table, which is what the server consults.
+fn has_prepared_writer(server: Field<'_>, read: Field<'_>) -> bool {
+    let is_read = |write: &Field<'_>| read.items().iter().any(|key| key.text() == write.key());
+    server.get("log.shard.active").items().iter().any(|active| {
+        active.get("prepared").seconds().is_some_and(|since| since <= timestamp(read))
+            && active.get("part.writes").items().iter().any(is_read)
+    })
 }
 
 /// Each submitted message is in flight, and each read waits for exactly one thing.

@@ -12,7 +12,7 @@ pub mod spec;
 
 use super::Transaction;
 use environment::{Application, Behavior, IdealLog, Kind, NO_TIME, Run, ServerClock, time};
-use invariants::invariants;
+use invariants::{has_blocked_read, invariants, with_prompt_reads};
 use properties::{Database, History, Properties, observe, shards};
 use std::time::Duration;
 use synod::stack::{Either, Role, Stack};
@@ -257,7 +257,9 @@ systems! {
         214,
         calm(2, &[&[update(&[], &[0, 1], &[4])], &[snapshot(&[0, 1], &[4])]])
             .strict_with_right_clocks()
-            .progressing(false),
+            .progressing(false)
+            .sometimes("a read waits for a prepared writer")
+            .processes(has_blocked_read),
     );
     /// the horizon passes the first of two writes: a read between them, and a later one, still find their versions
     reads_after_garbage_collection: verified(
@@ -419,6 +421,9 @@ fn with_log(
     let clients = (0..scripts.len()).map(client).map(Role::Second);
     let system = System::new(servers.chain(clients)).observing(History::default(), observe).ordered();
     let mut system = invariants(system, shards, replicas);
+    if scripts.iter().copied().flatten().any(|(kind, ..)| *kind != Kind::ReadWrite) {
+        system = with_prompt_reads(system);
+    }
     for (client, script) in scripts.iter().enumerate() {
         let positions = (client as u64..).step_by(scripts.len()).zip(*script).map(|(number, step)| runs(number, *step));
         system = system.script(config.servers() + client, Script::choosing(positions).waiting_for(|_, _| true));

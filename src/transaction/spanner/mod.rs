@@ -37,8 +37,9 @@
 //!   committed gets a larger timestamp (external consistency).
 //! - A read at a timestamp returns exactly the commits up to that timestamp, or an error if it is too old.
 //! - No transaction blocks while each group has a majority. The locks of a vanished client expire.
-//! - A read-only transaction never waits for a lock. It waits only for the outcome of a transaction that is prepared,
-//!   with a timestamp up to its own, to write one of its keys.
+//! - A read-only transaction never waits for a lock. A replica delays it only until the safe time reaches its
+//!   timestamp, and for the outcome of a transaction that is prepared, with a timestamp up to its own, to write one of
+//!   its keys. The client then performs the commit wait of the versions that it has read.
 //!
 //! A transaction that aborts may have read an inconsistent state.
 //!
