@@ -88,6 +88,10 @@ systems! {
     read_at_new_replica: verified(5_737, transferring(&[&[Join(0), Get(0)], &[Put('a')]]));
     /// strict quorums; a third node, which has not learned of the join, reads a key that is being transferred
     read_at_former_replica: verified(1_230, transferring(&[&[], &[Put('a'), Join(0)], &[Get(0)]]));
+    /// strict quorums; the replica leaves, and its key moves while a third node searches for it
+    read_during_leave: verified(49_110, leaving());
+    /// N = 2; two of three members leave at the same time, and one of them stays in the ring
+    concurrent_leaves: verified(1_402, concurrent_leaves());
     /// sloppy quorums; the replica is slow, and a fallback that lacks the key does not answer for it
     read_from_slow_replica: verified(
         840,
@@ -260,6 +264,25 @@ systems! {
         3,
         cluster(&[&[Join(0), Put('a')], &[Get(0)]], nodes(2, 1..2, (1, 1, 1), 1).strict()).fresh(),
     );
+    /// as `read_at_former_replica`, but a message is lost: expects that the reader misses the change, and the key
+    key_absent_after_loss: violated(
+        2_385,
+        "an existing key is not reported as absent",
+        18,
+        transferring(&[&[], &[Put('a'), Join(0)], &[Get(0)]]).network(Network::fifo().loss(1)),
+    );
+    /// strict quorums; a former member that has the key is slow: expects that a search does without it
+    key_absent_on_silent_former_member: violated(
+        18_263,
+        "an existing key is not reported as absent",
+        15,
+        mixed(&[&[], &[Put('a'), Leave(0), Get(0)]], |id| {
+            nodes(2, 0..2, (1, 1, 1), 1).strict().gossip(PERIOD.filter(|_| id == 1))
+        })
+        .network(Network::fifo().copies(1))
+        .firings(8)
+        .without_false_absence(),
+    );
     /// two keys with different preference lists, N = 3 and R = W = 2 on four nodes; any node may crash
     two_preference_lists: verified(1_006, two_preference_lists());
     /// N = 3, R = W = 2 on four nodes with sloppy quorums; random requests, joins and leaves; restarts, loss and
@@ -342,7 +365,31 @@ fn transferring(scripts: &[&[Operation]]) -> Cluster {
         let node = nodes(scripts.len(), 1..2, (1, 1, 1), 1).strict();
         node.gossip(PERIOD.filter(|_| id == scripts.len() - 2)).anti_entropy(PERIOD.filter(|_| id < 2))
     };
-    mixed(scripts, node).network(Network::fifo()).firings(1).fresh().with_successful_read()
+    mixed(scripts, node).network(Network::fifo()).firings(1).without_false_absence().with_successful_read()
+}
+
+/// Node 0 is the replica until it leaves. The reader has made the write, so it knows every change that the write knew.
+/// It and node 1 both remove node 0, because one round of gossip would not reach all nodes.
+fn leaving() -> Cluster {
+    let node = |id: usize| {
+        let node = nodes(3, 0..2, (1, 1, 1), 1).strict();
+        node.gossip(PERIOD.filter(|_| id == 1)).anti_entropy(PERIOD.filter(|_| id < 2))
+    };
+    mixed(&[&[], &[Leave(0)], &[Put('a'), Leave(0), Get(0)]], node)
+        .network(Network::fifo())
+        .firings(1)
+        .without_false_absence()
+        .with_successful_read()
+}
+
+/// Each leave is valid in the ring that its node knows, but together they would leave one member.
+fn concurrent_leaves() -> Cluster {
+    timely(cluster(&[&[Leave(0)], &[Leave(1)], &[]], nodes(3, 0..3, (2, 1, 1), 1).gossip(PERIOD)))
+        .network(Network::unordered().copies(1))
+        .without_property("a write is acknowledged")
+        .with_full_ring(2)
+        .sometimes("every node learns of both leaves")
+        .processes(|all| all.states().all(|(_, state)| state.node.storage().membership.events() == 2))
 }
 
 /// Lets timers expire only when no message can be delivered.

@@ -5,6 +5,7 @@ use stateright::actor::Id;
 use std::collections::BTreeSet;
 use synod::replication::dynamo::{Error, Indication, Storage, Versions};
 use synod::system::{Life, Observation, ObservationOf, Processes, System, View};
+use synod_testkit::view::Field;
 
 /// A system of nodes with their clients.
 pub type Cluster = System<Node, History>;
@@ -26,6 +27,7 @@ pub struct History {
     /// The client of each node and key.
     clients: [[Client; 2]; 4],
     has_stale_read: bool,
+    has_false_absence: bool,
     has_obsolete_read: bool,
     has_removed_item: bool,
     has_siblings: bool,
@@ -71,6 +73,7 @@ impl History {
             (Operation::Get(_), Indication::Values(_, carts, _)) => {
                 let read = Writes::from_iter(carts.iter().map(|cart| cart.write));
                 self.has_stale_read |= !acknowledged.is_subset(&(&read | &self.replaced));
+                self.has_false_absence |= read.is_empty() && !acknowledged.is_subset(&self.replaced);
                 self.has_obsolete_read |= !obsolete.is_disjoint(&read);
                 self.has_removed_item |= is_removed && carts.iter().any(|cart| cart.has_item);
                 self.has_siblings |= read.len() > 1;
@@ -146,6 +149,10 @@ pub trait Properties {
     fn correct(self, write_quorum: usize) -> Self;
     /// A read sees every write that was acknowledged before it began.
     fn fresh(self) -> Self;
+    /// A read returns some value if a write was acknowledged before it began, and no client has begun to replace that.
+    fn without_false_absence(self) -> Self;
+    /// The ring of each node has at least this many members.
+    fn with_full_ring(self, replicas: usize) -> Self;
     /// A read returns no value whose replacement was acknowledged before it began.
     fn without_obsolete_values(self) -> Self;
     /// A read after the removal of the item returns no cart with the item.
@@ -184,6 +191,16 @@ impl Properties for Cluster {
 
     fn fresh(self) -> Self {
         self.always("a read sees every completed write").history(|history| !history.has_stale_read)
+    }
+
+    fn without_false_absence(self) -> Self {
+        self.always("an existing key is not reported as absent").history(|history| !history.has_false_absence)
+    }
+
+    fn with_full_ring(self, replicas: usize) -> Self {
+        self.always("the ring has at least N members").each_process(move |_, process| {
+            process.state().is_none_or(|it| Field::read(&it.node, |node| node.get("layout").items().len()) >= replicas)
+        })
     }
 
     fn without_obsolete_values(self) -> Self {

@@ -43,6 +43,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
     pub(super) fn next_stage(&self, operation: &Operation<K, V>) -> Option<Stage> {
         let membership = &self.state.storage.membership;
         match &operation.stage {
+            // Without this: mutant search_not_confirmed.
             Stage::Search(searched) if searched == membership => Some(Stage::Confirm(membership.clone())),
             Stage::Confirm(searched) if searched == membership => None,
             // Without this: mutant new_replicas_report_absence.

@@ -27,7 +27,8 @@
 //! - Once faults and requests end, the replicas of a key converge, and no other node keeps the key or a hint for it.
 //! - With [strict](Dynamo::strict) quorums, R + W > N and a fixed membership, a read sees every completed write.
 //! - While members join and leave, such a read still does not report an existing key as absent, provided that its
-//!   contact node knows every change that the write knew, and that links are FIFO.
+//!   contact node knows every change that the write knew, and that links are FIFO and lose none of the read's messages.
+//!   A former member that still has the key must not be silent for eight rounds of gossip, or it counts as shut down.
 //! - The ring has at least N members, also after concurrent changes.
 //! - Every request gets a response, unless its contact node crashes.
 //!
