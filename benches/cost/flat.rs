@@ -1,22 +1,18 @@
 //! Checks that the work per operation does not grow with the load. The work is counted, not timed.
 
-use std::time::Duration;
+use std::collections::BTreeSet;
 use synod_cost::algorithms::{self, Algorithm};
 use synod_cost::{Cost, Load, memory};
 
-const BASE: Load =
-    Load { in_flight: 10, peer_down: false, earlier: 100, measured: 200, limit: Duration::MAX, deltas: false };
+const BASE: Load = Load { earlier: 100, measured: 200, ..Load::LIGHT };
 
 const CROWDED: Load = Load { in_flight: 500, earlier: 0, measured: 500, ..BASE };
 const PEER_DOWN: Load = Load { peer_down: true, earlier: 800, ..BASE };
 
-/// The algorithms whose documentation says that their cost is linear, and points to the scalable variant.
-const LINEAR: [&str; 4] = ["two_phase", "paxos_commit", "two_phase_locking", "optimistic"];
-
 /// Returns a line for each kind of work that is more than three times as large under a load as under the base load.
 fn growth(algorithm: &Algorithm) -> Vec<String> {
     let work = |load| {
-        let cost: Cost = (algorithm.run)(load).unwrap_or_else(|| panic!("{} stalls under {load:?}", algorithm.name));
+        let cost: Cost = algorithm.cost(load).unwrap_or_else(|| panic!("{} stalls under {load:?}", algorithm.name));
         // Small figures are rounded up, because one chunk or one batch more would multiply them.
         [
             ("bytes allocated", cost.allocated.max(1000.0)),
@@ -39,17 +35,37 @@ fn growth(algorithm: &Algorithm) -> Vec<String> {
     lines
 }
 
+fn runs_long(algorithm: &Algorithm) -> bool {
+    !algorithm.is_short_lived && !algorithm.is_one_shot
+}
+
+/// The table is read as text, because a dependency on its package would add every deployment to each benchmark's build.
+#[test]
+fn every_algorithm_that_runs_on_nodes_has_a_benchmark() {
+    let (_, table) = include_str!("../../models/nodes/table.rs").split_once("table! { |n, id|").unwrap();
+    let rows = table.lines().take_while(|line| *line != "}").filter_map(|line| line.strip_prefix("        "));
+    // Comments and the further lines of a row do not start with a name and a colon.
+    let is_name = |name: &&str| name.chars().all(|it| it.is_ascii_alphanumeric() || it == '_');
+    let on_nodes = BTreeSet::from_iter(rows.filter_map(|row| Some(row.split_once(": ")?.0)).filter(is_name));
+    let measured = BTreeSet::from_iter(algorithms::all().iter().filter_map(|one| one.name.split('/').next()));
+    let differing = Vec::from_iter(on_nodes.symmetric_difference(&measured));
+    assert!(
+        differing.is_empty(),
+        "{differing:?} must have rows in models/nodes/table.rs and benches/cost/algorithms.rs"
+    );
+}
+
 #[test]
 fn work_per_operation_stays_flat() {
-    let flat = algorithms::all().into_iter().filter(|one| !LINEAR.contains(&one.name) && !one.is_short_lived);
+    let flat = algorithms::all().into_iter().filter(|one| !one.is_linear && runs_long(one));
     let lines = Vec::from_iter(flat.flat_map(|algorithm| growth(&algorithm)));
     assert!(lines.is_empty(), "\n{}", lines.join("\n"));
 }
 
 #[test]
-fn short_lived_algorithms_finish_a_short_run() {
-    for algorithm in algorithms::all().into_iter().filter(|algorithm| algorithm.is_short_lived) {
-        assert!((algorithm.run)(BASE).is_some(), "{} stalls", algorithm.name);
+fn short_lived_and_one_shot_algorithms_finish_a_short_run() {
+    for algorithm in algorithms::all().into_iter().filter(|algorithm| !runs_long(algorithm)) {
+        assert!(algorithm.cost(BASE).is_some(), "{} stalls", algorithm.name);
     }
 }
 
@@ -65,8 +81,8 @@ fn linear_growth_is_detected() {
 #[test]
 fn open_writes_no_more_after_many_operations() {
     let mut lines = Vec::new();
-    for algorithm in algorithms::all().into_iter().filter(|algorithm| !algorithm.is_short_lived) {
-        let saved = |earlier| (algorithm.run)(Load { earlier, deltas: true, ..BASE }).unwrap().saved;
+    for algorithm in algorithms::all().into_iter().filter(runs_long) {
+        let saved = |earlier| algorithm.cost(Load { earlier, deltas: true, ..BASE }).unwrap().saved;
         let early = saved(100);
         // A delta is found in blocks of 64 bytes, so a few more bytes are no sign of growth.
         if let Some(late) = (early > 0.0).then(|| saved(2_000)).filter(|late| *late > 3.0 * early.max(100.0)) {
@@ -79,7 +95,7 @@ fn open_writes_no_more_after_many_operations() {
 /// Returns whether the peak of the heap stops growing. Logs are compacted only after thousands of operations.
 fn is_bounded(name: &str) -> bool {
     let benchmark = algorithms::all().into_iter().rfind(|algorithm| algorithm.name.split('/').next() == Some(name));
-    let of_benchmark = |count| (benchmark.as_ref().expect(name).run)(Load::of(count)).unwrap().heap;
+    let of_benchmark = |count| benchmark.as_ref().expect(name).cost(Load::of(count)).unwrap().heap;
     let heap = |count| memory::peak(name, count).unwrap_or_else(|| of_benchmark(count)) as f64;
     let lengths: &[u64] = match name {
         _ if benchmark.as_ref().is_some_and(|algorithm| algorithm.is_short_lived) => &[500],

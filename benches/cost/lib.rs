@@ -8,11 +8,16 @@ pub mod algorithms;
 mod batch;
 mod cluster;
 mod gfs;
+mod instances;
+mod load;
+mod measure;
 pub mod memory;
 mod spanner;
 mod time;
 mod value;
 pub mod workloads;
 
-pub use cluster::{Cost, Load, PROCESSES, changes, run, whole};
+pub use cluster::{PROCESSES, changes, start, whole};
+pub use load::{LOADS, Load};
+pub use measure::{Cost, Counts, Run};
 pub use value::Value;

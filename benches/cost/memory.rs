@@ -1,8 +1,10 @@
-//! Workloads on a fixed amount of data, for the algorithms whose benchmark is missing or keeps adding data.
+//! Workloads on a fixed amount of data, for the algorithms whose benchmark does not show whether memory is bounded.
 
+use crate::algorithms::Trusting;
 use crate::cluster::heap;
+use crate::measure::cost;
 use crate::workloads::{Clients, Workload};
-use crate::{Load, PROCESSES as N, changes, run, spanner};
+use crate::{Load, PROCESSES as N, changes, spanner, start};
 use std::time::Duration;
 use synod::broadcast::{best_effort::BestEffort, durable_causal::DurableCausal, sequencer::Sequencer};
 use synod::consensus::{Propose, arbiter::Arbiter, ben_or::BenOr, first_delivered::FirstDelivered, paxos::Paxos};
@@ -10,7 +12,7 @@ use synod::crdt::{self, Replica, Splice, counter::GCounter, text::Text, transfor
 use synod::detector::{eventually_perfect::EventuallyPerfect, oracle::Oracle, ping::Ping};
 use synod::election::{bully::Bully, monarch::Monarch, ring::Ring};
 use synod::generals::{Order, oral_messages::OralMessages, signed_messages::SignedMessages};
-use synod::link::authenticated::{AuthenticatedLinks, Keys};
+use synod::link::authenticated::AuthenticatedLinks;
 use synod::link::handshake::{Handshake, Open};
 use synod::link::{Send, deduplication::Deduplication, fair_loss::FairLossLinks, stubborn::StubbornLinks};
 use synod::quorum::Majority;
@@ -18,7 +20,6 @@ use synod::replication::dynamo::{Dynamo, Indication, Request};
 use synod::signature::Ideal;
 use synod::snapshot::{self, chandy_lamport::ChandyLamport};
 use synod::stack::{Both, Stack};
-use synod::stateright::actor::Id;
 
 const KEYS: u64 = 100;
 const DELAY: Duration = Duration::from_secs(1);
@@ -63,26 +64,15 @@ pub fn peak(algorithm: &str, count: u64) -> Option<u64> {
         }
         "dynamo" => {
             let node = |_| Dynamo::new(N, 0..N, (3, 2, 2)).expect("the quorums are possible");
-            run(node, Updates, changes, Load::of(count)).expect("it finishes").heap
+            cost(|load| start(node, Updates, changes, load), Load::of(count)).expect("it finishes").heap
         }
         // Ten operations take 100 ms, so old versions expire after 6,000.
         "spanner" => {
-            run(spanner::process, spanner::Commits::new(KEYS, 10), |_, _| 0, Load::of(count)).expect("it finishes").heap
+            let start = |load| start(spanner::process, spanner::Commits::new(KEYS, 10), |_, _| 0, load);
+            cost(start, Load::of(count)).expect("it finishes").heap
         }
         _ => return None,
     })
-}
-
-struct Trusting;
-
-impl Keys<u64> for Trusting {
-    type Code = ();
-
-    fn authenticate(&self, _from: Id, _to: Id, _message: &u64) {}
-
-    fn is_authentic(&self, _from: Id, _to: Id, _message: &u64, (): &()) -> bool {
-        true
-    }
 }
 
 /// Reads a key of Dynamo, and replaces its value.

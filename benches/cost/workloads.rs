@@ -4,6 +4,7 @@ use crate::{PROCESSES, Value};
 use std::collections::VecDeque;
 use synod::broadcast::{Broadcast, Deliver};
 use synod::commit::{self, Vote};
+use synod::crdt::{self, Splice};
 use synod::link::rpc::Call;
 use synod::link::tcp::{self, Socket};
 use synod::quorum::ProcessSet;
@@ -131,6 +132,25 @@ impl Workload<Broadcast<Value>, Deliver<Value>> for Broadcasts {
 
     fn indicated(&mut self, id: usize, message: Deliver<Value>, clients: &mut Clients<Broadcast<Value>>) {
         clients.finish_if(id == clients.process_of(message.payload.0 + 1));
+    }
+}
+
+/// All processes replace the first character of a text, one edit each at a time.
+pub struct Edits;
+
+impl<T, C> Workload<crdt::Request<Splice>, crdt::Indication<T, C>> for Edits {
+    fn start(&mut self, number: u64, clients: &mut Clients<crdt::Request<Splice>>) {
+        let edit = Splice { index: 0, delete: 1, insert: "x".into() };
+        clients.request(clients.process_of(number), crdt::Request::Edit { number, edit });
+    }
+
+    fn indicated(&mut self, _id: usize, answer: crdt::Indication<T, C>, clients: &mut Clients<crdt::Request<Splice>>) {
+        assert!(!matches!(answer, crdt::Indication::Refused(..)), "an edit was refused");
+        clients.finish_if(matches!(answer, crdt::Indication::Edited(_)));
+    }
+
+    fn concurrency(&self, up: usize) -> u64 {
+        up as u64
     }
 }
 
