@@ -25,7 +25,7 @@ const SETTLING: Duration = Duration::from_secs(3);
 /// One in `SAMPLE` saves is measured. It is prime, so that the sample covers every step of an operation.
 const SAMPLE: u64 = 61;
 
-/// A run has stalled if it does not end, or start an operation, in this much simulated time.
+/// A run has stalled if no operation finishes in this much simulated time.
 const STALLED: Duration = Duration::from_secs(60);
 
 /// Returns the bytes that a store writes for a save, given the value saved before.
@@ -142,10 +142,13 @@ impl<A: Module> Cluster<A> {
             while self.started < end.min(self.clients.finished + in_flight) {
                 self.workload.start(self.started, &mut self.clients);
                 self.started += 1;
-                last_progress = self.now;
             }
+            let finished = self.clients.finished;
             if !self.tick() || self.now > last_progress + STALLED {
                 return None;
+            }
+            if self.clients.finished > finished {
+                last_progress = self.now;
             }
         }
         Some(self.counts)
