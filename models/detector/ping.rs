@@ -1,10 +1,13 @@
 //! The systems of [`synod::detector::ping`].
 
-use super::{DELAY, Suspicions, accurate, spec, system, tracked};
+use super::{DELAY, Suspicions, accurate, system, tracked};
+use synod::detector::Message;
 use synod::detector::ping::Ping;
-use synod::system::{Limit, Network, System, Timing};
+use synod::quorum::ProcessSet;
+use synod::system::{Envelope, Limit, Network, System, Timing, View};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, SpecState, Suite};
 
 /// Returns the registry entry for the perfect failure detector.
 pub fn algorithm() -> Algorithm {
@@ -12,7 +15,7 @@ pub fn algorithm() -> Algorithm {
         .family("detector")
         .summary("perfect failure detector: a process that does not answer a ping in time has crashed")
         .cases(Systems::all())
-        .conformance("Detector.tla", suite)
+        .conformance("Ping.tla", suite)
         .known_as("perfect failure detector", &["perfect-failure-detector", "heartbeat"])
 }
 
@@ -37,7 +40,29 @@ systems! {
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    spec::suite(checked(2), checked(3), 8)
+    Suite::in_full_view(conformance(2, 2).taking(70).besides("the passing of time"), conformance(3, 1))
+}
+
+fn conformance(n: usize, crashes: u8) -> Conformance {
+    Conformance::new("Ping", "MCPing", checked(n).crash_stop(crashes), state)
+        .constant("N", number(n))
+        .between(|transition| transition.survived().into_iter().collect())
+}
+
+/// The refinement mapping. The suspicions are mapped from the indications.
+fn state(view: View<'_, Ping, Suspicions>) -> SpecState {
+    let states = view.processes.iter().map(|(_, process)| process.state().copied().unwrap_or_default());
+    let members = |all: ProcessSet| set(all.iter().map(process));
+    let message = |envelope: &Envelope<Message>| match envelope.message {
+        Message::Ask => addressed("ask", envelope, []),
+        Message::Answer => addressed("answer", envelope, []),
+    };
+    variables([
+        ("answered", by_process(states.map(|state| members(state.answered)))),
+        ("suspected", by_process(view.history.suspected.iter().copied().map(members))),
+        ("msgs", set(view.messages.iter().map(message))),
+        ("crashed", members(view.history.stopped)),
+    ])
 }
 
 fn checked(n: usize) -> System<Ping, Suspicions> {

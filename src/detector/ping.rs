@@ -35,9 +35,9 @@
 //! **Bad input**: the constructor panics if the delay is zero. A round cannot be too short: it lasts three delays, and
 //! a reply takes two.
 //!
-//! **Checked by** systems of two and three processes, with time in ticks; conformance of the indications to
-//! `tla/detector/Detector.tla`; and mutation testing. [Counterexamples](crate::counterexamples::ping) show what it does
-//! not guarantee.
+//! **Checked by** systems of two and three processes, with time in ticks; conformance of every step to
+//! `tla/detector/Ping.tla`, which refines `tla/detector/Detector.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::ping) show what it does not guarantee.
 
 #![doc(alias("perfect failure detector", "heartbeat", "exclude on timeout"))]
 
