@@ -9,10 +9,11 @@ use synod::event::processes;
 use synod::quorum::ProcessSet;
 use synod::stack::Stack;
 use synod::stateright::actor::Id;
-use synod::system::System;
+use synod::system::{System, View};
 use synod_models_common::detector::{DELAY, Detecting};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, SpecState, Suite};
 
 /// Returns the registry entry for monarchical leader election.
 pub fn algorithm() -> Algorithm {
@@ -20,7 +21,7 @@ pub fn algorithm() -> Algorithm {
         .family("election")
         .summary("leader election over any failure detector: the highest unsuspected process leads")
         .cases(Systems::all())
-        .conformance("Election.tla", suite)
+        .conformance("Monarch.tla", suite)
         .known_as("monarchical leader election", &["monarchical", "omega"])
 }
 
@@ -46,9 +47,16 @@ systems! {
     soak: soak(succeeded(erring(4).crash_stop(3)));
 }
 
-/// Returns the suite that checks conformance to the TLA+ specification.
+/// Returns the checks of conformance to the specifications of the protocol and of the problem. The latter covers the
+/// real detectors, which may report several changes in one step.
 pub fn suite() -> Suite {
     Suite::new()
+        .exhaustive(conformance("MCMonarch", told(vec![Oracle::new(); 3]).crash_stop(3)).taking(63))
+        .exhaustive(
+            conformance("MCMonarchErring", mistaken().crash_stop(3))
+                .taking(186)
+                .besides("the crash notification of a process that is already suspected"),
+        )
         .exhaustive(
             spec::conformance("MCElectionTwo", perfect(2).crash_stop(2)).taking(6).besides("how crashes are detected"),
         )
@@ -59,6 +67,20 @@ pub fn suite() -> Suite {
         )
         .sample(spec::conformance("MCElection", perfect(3).crash_stop(2)))
         .sample(spec::conformance("MCElectionErring", erring(3).crash_stop(1)))
+}
+
+fn conformance(run: &'static str, system: Monarchs<Oracle>) -> Conformance {
+    Conformance::new("Monarch", run, system, state).between(|transition| transition.survived().into_iter().collect())
+}
+
+/// The refinement mapping. The suspicions are those of the detector, and the leaders those of the indications.
+fn state(view: View<'_, Stack<Monarch, Oracle>, Reigns>) -> SpecState {
+    let suspected = view.processes.iter().map(|(_, it)| it.state().map(|state| state.below).unwrap_or_default());
+    variables([
+        ("suspected", by_process(suspected.map(|all| set(all.iter().map(process))))),
+        ("leader", spec::leaders(view.history)),
+        ("crashed", spec::crashed(view.history)),
+    ])
 }
 
 type Monarchs<D> = System<Stack<Monarch, D>, Reigns>;
