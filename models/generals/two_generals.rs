@@ -1,10 +1,11 @@
 //! The systems of [`synod::generals::two_generals`].
 
-use synod::generals::two_generals::General;
-use synod::system::{Network, System};
-use synod_models_common::broadcast::{Deliveries, Payload, broadcasting, delivery, system, validity};
+use synod::generals::two_generals::{General, Message};
+use synod::system::{Envelope, Network, System, View};
+use synod_models_common::broadcast::{Deliveries, Messages, Payload, broadcasting, system, validity};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, SpecState, Suite};
 use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the two generals problem.
@@ -13,7 +14,7 @@ pub fn algorithm() -> Algorithm {
         .family("generals")
         .summary("two generals problem: no number of acknowledgements ensures agreement over lossy links")
         .cases(Systems::all())
-        .conformance("Delivery.tla", suite)
+        .conformance("TwoGenerals.tla", suite)
         .known_as("two generals problem", &["coordinated-attack"])
         .view(|_| Picture::new("general").row("goal", "attack together"))
 }
@@ -37,11 +38,30 @@ systems! {
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    let held = |generals, messages, losses| {
-        let system = broadcasting(proposing(generals, messages, losses), 1, [2]);
-        delivery::conformance("MCDelivery", system.crash_stop(1))
+    Suite::in_full_view(conformance(2, 3, 2).taking(388), conformance(4, 5, 1))
+}
+
+/// Each general proposes one plan. There are up to `faults` losses, and as many crashes.
+fn conformance(generals: usize, messages: usize, faults: u8) -> Conformance {
+    let system = proposing(generals, messages, faults).crash_stop(faults);
+    let system = (1..generals).fold(system, |system, id| broadcasting(system, id, [1]));
+    Conformance::new("TwoGenerals", "MCTwoGenerals", system, state)
+        .constant("N", number(generals))
+        .constant("Length", number(messages))
+}
+
+/// The refinement mapping. A plan is named after its proposer.
+fn state(view: View<'_, General<Payload>, Deliveries>) -> SpecState {
+    let plans = |all: &Messages| set(all.keys().map(|(proposer, _)| process(*proposer)));
+    let message = |Envelope { to, message, .. }: &Envelope<Message<Payload>>| {
+        record([("to", process(*to)), ("plan", process(message.proposer)), ("number", number(message.number))])
     };
-    Suite::of(held(2, 3, 1).taking(92), held(4, 5, 0))
+    variables([
+        ("proposed", plans(&view.history.broadcast)),
+        ("attacks", by_process(view.history.delivered.iter().map(plans))),
+        ("msgs", set(view.messages.iter().map(message))),
+        ("crashed", set(view.history.crashed.iter().map(process))),
+    ])
 }
 
 type Generals = System<General<Payload>, Deliveries>;

@@ -33,9 +33,9 @@
 //!
 //! **Deviations.** The source has two generals. With more, the messages travel around a ring.
 //!
-//! **Checked by** systems of two and three processes, with a lost message or a crash; conformance of the attacks to
-//! `tla/broadcast/Delivery.tla`; and mutation testing. In its [counterexample](crate::counterexamples::two_generals),
-//! one general attacks alone.
+//! **Checked by** systems of two and three processes, with a lost message or a crash; conformance of every step to
+//! `tla/generals/TwoGenerals.tla`, which refines `tla/broadcast/Delivery.tla`; and mutation testing. In its
+//! [counterexample](crate::counterexamples::two_generals), one general attacks alone.
 
 #![doc(alias("two generals problem", "coordinated attack"))]
 
@@ -72,10 +72,14 @@ impl<P> General<P> {
 
 /// The proposal, or an acknowledgement of the previous message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct Message<P> {
-    number: usize,
-    proposer: Id,
-    plan: P,
+    /// The position in the exchange. The proposal is 1.
+    pub number: usize,
+    /// The general that proposed the plan.
+    pub proposer: Id,
+    /// The proposed plan.
+    pub plan: P,
 }
 
 impl<P: Data> Actor for General<P> {
