@@ -10,9 +10,10 @@ use synod::mutex::{Indication, Place, Request};
 use synod::rename::Rename;
 use synod::stack::{Both, Either, Stack};
 use synod::stateright::actor::Id;
-use synod::system::{Faults, Network, Observation, ObservationOf, Script, System};
+use synod::system::{Envelope, Faults, Network, Observation, ObservationOf, Script, System, View};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::{self, by_process, number, record, set, string, variables};
+use synod_testkit::conformance::{Conformance, SpecState, Suite};
 use synod_testkit::soak;
 
 /// Returns the registry entry for fault-tolerant mutual exclusion by total order broadcast.
@@ -21,7 +22,7 @@ pub fn algorithm() -> Algorithm {
         .family("mutex")
         .summary("mutual exclusion over total order and a failure detector: suspected processes are evicted")
         .cases(Systems::all())
-        .conformance("Mutex.tla", suite)
+        .conformance("EvictingQueueMutex.tla", suite)
         .known_as("fault-tolerant mutual exclusion over total order broadcast", &["fault-tolerant-mutex"])
 }
 
@@ -70,9 +71,58 @@ systems! {
     soak: soak(soak::responsive(runs::all_visit(told(group(5)), 10)).crash_stop(Faults::at_most(4).among(1..5)));
 }
 
-/// Returns the checks of conformance to the TLA+ specification.
+/// Returns the checks of conformance to the specifications of the protocol and of the problem. The latter covers links
+/// that reorder, and a sequencer that enters and crashes too.
 pub fn suite() -> Suite {
-    spec::suite_of(|processes| told(group(processes)), 45, "the broadcast, who waits, and who is suspected")
+    let crashing = |n, visits, crashes| conformance("MCEvictingQueueMutex", vec![Oracle::new(); n], visits, crashes);
+    let mistaken = conformance("MCEvictingQueueMutexErring", vec![Oracle::erring([Id::from(1)]), Oracle::new()], 1, 0);
+    Suite::in_full_view(
+        crashing(2, 1, 2).taking(2_032).besides("crash notifications at the sequencer"),
+        crashing(3, 2, 1),
+    )
+    .exhaustive(mistaken.taking(3_525).besides("a request to leave after an eviction"))
+    .and(spec::suite_of(|processes| told(group(processes)), 45, "the broadcast, who waits, and who is suspected"))
+}
+
+/// There is a process for each detector, and it enters `visits` times. A further process is the sequencer. It stands
+/// for the abstract broadcast, so it neither delivers nor crashes.
+fn conformance(run: &'static str, detectors: Vec<Oracle>, visits: usize, crashes: u8) -> Conformance {
+    let n = detectors.len();
+    let process = |detector| Stack::new(EvictingQueue, Both::new(detector, Sequencer::new(n).sequencer(n.into())));
+    let system = told(detectors.into_iter().chain([Oracle::new()]).map(process).collect());
+    let system = system.network(Network::fifo()).crash_stop(Faults::at_most(crashes).among(0..n));
+    let system = (0..n).fold(system, |system, id| visiting(system, id, visits));
+    Conformance::new("EvictingQueueMutex", run, system, state)
+        .constant("N", number(n))
+        .constant("Requests", number(visits))
+        .between(|transition| transition.survived().into_iter().collect())
+}
+
+/// The refinement mapping. It hides the crash notifications in flight.
+fn state(view: View<'_, Process, Visits>) -> SpecState {
+    let clients = || view.processes.iter().take(view.processes.count() - 1);
+    let layers = || clients().map(|(_, it)| it.state().map(|state| &state.layer));
+    let lines = Vec::from_iter(layers().map(|layer| layer.map(|layer| (&layer.line.queue, layer.line.delivered))));
+    let messages = Vec::from_iter(view.messages.iter().filter_map(|Envelope { from, to, message }| match message {
+        Either::First(_) => None,
+        Either::Second(message) => Some(Envelope { from: *from, to: *to, message: message.clone() }),
+    }));
+    let released = layers().map(|layer| set(layer.and_then(|layer| layer.ended).map(number)));
+    let suspected = layers().map(|layer| layer.map(|layer| layer.suspected).unwrap_or_default());
+    let mut state = variables([
+        ("released", by_process(released)),
+        ("suspected", by_process(suspected.map(|all| set(all.iter().map(value::process))))),
+    ]);
+    state.extend(spec::applications(&view));
+    state.extend(spec::replicas(&lines));
+    state.extend(spec::total_order(lines.len(), &messages, |sender, message| {
+        let from = ("from", value::process(sender));
+        match message {
+            Message::Enter => record([("type", string("enter")), from]),
+            Message::Over(token) => record([("type", string("over")), from, ("token", number(*token))]),
+        }
+    }));
+    state
 }
 
 type Process = Stack<EvictingQueue, Both<Oracle, Sequencer<Message>>>;

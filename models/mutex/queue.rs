@@ -1,14 +1,15 @@
 //! The systems of [`synod::mutex::queue`].
 
 use super::total_order::{self, Logger};
-use super::{Visits, cleaned_up, entry, entry_eventually, runs, spec, system, tracked};
+use super::{Visits, cleaned_up, entry, entry_eventually, runs, spec, system, tracked, visiting};
 use synod::broadcast::sequencer::Sequencer;
 use synod::mutex::Request;
 use synod::mutex::queue::Queue;
 use synod::stack::Stack;
-use synod::system::{Faults, Network, System};
+use synod::system::{Faults, Network, System, View};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, SpecState, Suite};
 
 /// Returns the registry entry for mutual exclusion by total order broadcast.
 pub fn algorithm() -> Algorithm {
@@ -16,7 +17,7 @@ pub fn algorithm() -> Algorithm {
         .family("mutex")
         .summary("mutual exclusion over total order broadcast: the head of a replicated queue holds the lock")
         .cases(Systems::all())
-        .conformance("Mutex.tla", suite)
+        .conformance("QueueMutex.tla", suite)
         .known_as("mutual exclusion over total order broadcast", &["total-order-mutex"])
 }
 
@@ -55,9 +56,38 @@ systems! {
     );
 }
 
-/// Returns the checks of conformance to the TLA+ specification.
+/// Returns the checks of conformance to the specifications of the protocol and of the problem. The latter covers links
+/// that reorder, and a sequencer that enters and crashes too.
 pub fn suite() -> Suite {
-    spec::suite(group, Network::unordered(), 45, "the broadcast, and who waits")
+    let problem = spec::suite(group, Network::unordered(), 45, "the broadcast, and who waits");
+    Suite::in_full_view(conformance(2, 1, 2).taking(996), conformance(3, 2, 1)).and(problem)
+}
+
+/// Each of `n` processes enters `visits` times. A further process is the sequencer. It stands for the
+/// abstract broadcast, so it neither delivers nor crashes.
+fn conformance(n: usize, visits: usize, crashes: u8) -> Conformance {
+    let group = vec![Stack::new(Queue, Sequencer::new(n).sequencer(n.into())); n + 1];
+    let system = system(group).network(Network::fifo()).crash_stop(Faults::at_most(crashes).among(0..n));
+    let system = (0..n).fold(system, |system, id| visiting(system, id, visits));
+    Conformance::new("QueueMutex", "MCQueueMutex", system, state)
+        .constant("N", number(n))
+        .constant("Requests", number(visits))
+        .between(|transition| transition.survived().into_iter().collect())
+}
+
+/// The refinement mapping.
+fn state(view: View<'_, Process, Visits>) -> SpecState {
+    let clients = view.processes.iter().take(view.processes.count() - 1);
+    let layers = Vec::from_iter(clients.map(|(_, it)| it.state().map(|state| &state.layer)));
+    let replicas = Vec::from_iter(layers.iter().map(|layer| layer.map(|layer| (&layer.queue, layer.delivered))));
+    let messages = Vec::from_iter(view.messages.iter().cloned());
+    let mut state = spec::applications(&view);
+    state.extend(spec::replicas(&replicas));
+    state.extend(spec::total_order(layers.len(), &messages, |sender, request| {
+        let kind = if *request == Request::Enter { "enter" } else { "leave" };
+        record([("type", string(kind)), ("from", process(sender))])
+    }));
+    state
 }
 
 type Process = Stack<Queue, Sequencer<Request>>;

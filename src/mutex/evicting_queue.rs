@@ -41,8 +41,9 @@
 //! **Bad input**: invalid requests are ignored and counted.
 //!
 //! **Checked by** systems of two and three processes on [the sequencer](crate::broadcast::sequencer), with crashes and
-//! false suspicions; conformance of the indications to `tla/mutex/Mutex.tla`; and mutation testing.
-//! [Counterexamples](crate::counterexamples::evicting_queue) show what it does not guarantee.
+//! false suspicions; conformance of every step to `tla/mutex/EvictingQueueMutex.tla`, which refines
+//! `tla/mutex/Mutex.tla`; and mutation testing. [Counterexamples](crate::counterexamples::evicting_queue) show what it
+//! does not guarantee.
 
 #![doc(alias("fencing token"))]
 

@@ -35,7 +35,7 @@
 //! **Bad input**: invalid requests are ignored and counted.
 //!
 //! **Checked by** systems of two and three processes on [the sequencer](crate::broadcast::sequencer), with crashes;
-//! conformance of the indications to `tla/mutex/Mutex.tla`; and mutation testing.
+//! conformance of every step to `tla/mutex/QueueMutex.tla`, which refines `tla/mutex/Mutex.tla`; and mutation testing.
 //! [Counterexamples](crate::counterexamples::queue) show what it does not guarantee.
 
 #![doc(alias("lock queue"))]
