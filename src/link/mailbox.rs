@@ -36,9 +36,9 @@
 //! **Deviations.** In the source a write is instantaneous. Here messages that are sent during a write wait for the next
 //! one, and a message to the sender itself is delivered at once.
 //!
-//! **Checked by** systems of two and three processes on a single copy, with crashes; conformance of the deliveries to
-//! `tla/broadcast/Delivery.tla`; and mutation testing. [Counterexamples](crate::counterexamples::mailbox) show what it
-//! does not guarantee.
+//! **Checked by** systems of two and three processes on a single copy, with crashes; conformance of every step to
+//! `tla/link/Mailbox.tla`, which refines `tla/broadcast/Delivery.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::mailbox) show what it does not guarantee.
 
 #![doc(alias("links over shared memory", "network simulation"))]
 
@@ -70,10 +70,11 @@ impl<M> Mailboxes<M> {
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[non_exhaustive]
 pub struct State<M> {
     sent: BTreeMap<Id, Vec<M>>,
     /// For each receiver whose cell is being written, the number of messages in that write.
-    writing: BTreeMap<Id, usize>,
+    pub writing: BTreeMap<Id, usize>,
     delivered: BTreeMap<Id, usize>,
 }
 
