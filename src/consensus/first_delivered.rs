@@ -21,7 +21,8 @@
 //! **Faults**: crash; others as the module below, except Byzantine.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.1, shows that consensus and total order
-//! broadcast are equivalent. This module builds consensus from the broadcast.
+//! broadcast are equivalent. This module builds consensus from the broadcast. It has no protocol of its own: every
+//! message between processes is the broadcast's, and a process only decides its first delivery.
 //!
 //! **Cost**: one broadcast per proposal. No storage writes.
 //!

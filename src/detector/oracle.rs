@@ -21,8 +21,8 @@
 //!
 //! **Faults**: crash, reordering.
 //!
-//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §3.4, which states the guarantees.
-//! There is no algorithm: the oracle forwards the system's notifications.
+//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §3.4, which states the guarantees. The
+//! oracle has no protocol of its own: it sends no messages, and forwards the system's notifications.
 //!
 //! **Checked by** systems of two and three processes; conformance of the indications to `tla/detector/Detector.tla`;
 //! and mutation testing. [Counterexamples](crate::counterexamples::oracle) show what it does not guarantee.

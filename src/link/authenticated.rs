@@ -32,7 +32,8 @@
 //! **Faults**: none; others as the module below.
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.2, which names the functions and no
-//! algorithm.
+//! algorithm. The layer has no protocol of its own: it only adds a MAC to each message and filters at the receiver, and
+//! sends no other messages.
 //!
 //! **Cost** of a message: that of the links below, plus a MAC that both ends compute. Nothing is saved. Messages are
 //! not encrypted. For confidentiality, use the nodes' TLS, which also authenticates whole connections.

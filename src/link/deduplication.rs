@@ -23,7 +23,8 @@
 //!
 //! **Faults**: crash; others as the module below.
 //!
-//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.3.3.
+//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.3.3. The layer has no protocol of
+//! its own: it only numbers messages and filters them at the receiver, and sends no others.
 //!
 //! **Cost** of a message: that of the links below, plus a sequence number. Nothing is saved.
 //!

@@ -24,7 +24,8 @@
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
-//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.3, slide 33.
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.3, slide 33. The module has no protocol
+//! of its own: it passes each message to the network unchanged.
 //!
 //! **Cost** of a message: one message and one message delay. There is no state, and nothing is saved.
 //!

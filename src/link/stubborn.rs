@@ -28,7 +28,8 @@
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.3.1, which states the guarantees and
-//! no algorithm.
+//! no algorithm. The module has no protocol of its own: the sender only repeats each message, and the receiver neither
+//! replies nor keeps state.
 //!
 //! **Cost** of a message: one copy per [`INTERVAL`], and a timer that runs forever. So the load grows with every
 //! message ever sent. Nothing is saved. Behind a backlog, the TCP transport drops a copy while an earlier one is in

@@ -21,7 +21,8 @@
 //!
 //! **Faults**: crash, restart.
 //!
-//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §1.1.4.
+//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §1.1.4. The module has no protocol of
+//! its own: it runs in one process, and sends no messages.
 //!
 //! **Cost** of a job: one step, or two in the asynchronous handler. Nothing is saved.
 //!
