@@ -28,10 +28,9 @@
 //!
 //! **Cost**: none beyond that of the failure detector. Nothing is persisted.
 //!
-//! **Checked by** systems of two to four processes, on all three detectors; conformance of every step to
-//! `tla/election/Monarch.tla`, which refines `tla/election/Election.tla`, on the oracle, and of the indications to the
-//! latter on all three; and mutation testing. [Counterexamples](crate::counterexamples::monarch) show what it does not
-//! guarantee.
+//! **Checked by** systems of two to four processes, on all three detectors; conformance of every step on the oracle to
+//! `tla/election/Monarch.tla`, and of the indications on all three to `tla/election/Election.tla`, which it refines;
+//! and mutation testing. [Counterexamples](crate::counterexamples::monarch) show what it does not guarantee.
 
 #![doc(alias("monarchical leader election", "Omega"))]
 

@@ -42,8 +42,8 @@
 //!
 //! **Checked by** systems of two and three processes on [the sequencer](crate::broadcast::sequencer), with crashes and
 //! false suspicions; conformance of every step to `tla/mutex/EvictingQueueMutex.tla`, which refines
-//! `tla/mutex/Mutex.tla`; and mutation testing. [Counterexamples](crate::counterexamples::evicting_queue) show what it
-//! does not guarantee.
+//! `tla/mutex/Mutex.tla` if the detector is perfect; and mutation testing.
+//! [Counterexamples](crate::counterexamples::evicting_queue) show what it does not guarantee.
 
 #![doc(alias("fencing token"))]
 

@@ -86,7 +86,7 @@ Deliver(a) ==
 (* The memory, and crashes *)
 
 Respond(a, type, list) ==
-  /\ accesses' = (accesses \ {a}) \cup (IF Caller(a) \in crashed THEN {} ELSE {Access(type, a.sender, a.receiver, list)})
+  /\ accesses' = (accesses \ {a}) \cup {r \in {Access(type, a.sender, a.receiver, list)} : Caller(r) \in Correct}
   /\ UNCHANGED <<sent, delivered, writing, crashed>>
 
 Write(a) == cell' = [cell EXCEPT ![a.sender][a.receiver] = a.list] /\ Respond(a, "written", <<>>)
