@@ -29,7 +29,8 @@
 //! **Faults**: crash, restart; others as the module below, except Byzantine.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.3, slides 102 to 104; lecture notes
-//! after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.8.
+//! after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.8. The layer has no protocol of its own: every message between
+//! processes is the broadcast's, and a replica only applies what it delivers.
 //!
 //! **Cost** of a command: one broadcast. Nothing is saved.
 //!
