@@ -3,9 +3,11 @@
 use super::{Linking, Payload, Traffic, delivery, happens, sending};
 use synod::link::fifo_link::{FifoLinks, Incoming};
 use synod::link::perfect::{Frame, Outgoing, PerfectLinks};
-use synod::system::{Faults, Network, Processes, System, processes};
+use synod::link::{Deliver, Send};
+use synod::system::{Faults, Network, Observation, Processes, Script, System, View, processes};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, SpecState, Suite, Value};
 use synod_testkit::live::{any_links, over_fair_links};
 use synod_testkit::soak;
 
@@ -15,7 +17,7 @@ pub fn algorithm() -> Algorithm {
         .family("link")
         .summary("FIFO perfect links: messages are delivered in the order sent")
         .cases(Systems::all())
-        .conformance("Delivery.tla", suite)
+        .conformance("FifoLink.tla", suite)
         .known_as("FIFO perfect links", &["fifo-links", "ordered"])
 }
 
@@ -46,16 +48,81 @@ systems! {
     soak: soak(soaked());
 }
 
-/// Returns the suite that checks conformance to the TLA+ specification.
+/// Returns the checks of conformance to the specifications of the protocol and of the problem. The former has one link,
+/// and the latter covers a process that both sends and receives.
 pub fn suite() -> Suite {
+    let repeated = "frames that are retransmitted or arrive again";
     let links = || super::system(pair()).network(Network::unordered().fair_loss().copies(1)).crash_recovery(1);
-    let conformance = |system| delivery::conformance("MCDeliveryLinksInOrder", system);
-    Suite::in_full_view(
-        conformance(sending(two_messages(links()), 1, [(0, 3)]))
+    let held = |system| delivery::conformance("MCDeliveryLinksInOrder", system);
+    let problem = Suite::in_full_view(
+        held(sending(two_messages(links()), 1, [(0, 3)]))
             .taking(53)
             .besides("acknowledgements, what waits, and a recovery"),
-        conformance(both_send(links())),
-    )
+        held(both_send(links())),
+    );
+    Suite::new()
+        .exhaustive(conformance("MCFifoLink", 3, [2, 2], 1).taking(1_535).besides(repeated))
+        .exhaustive(conformance("MCFifoLinkNarrow", 3, [3, 2], 1).taking(2_265).besides(repeated))
+        .sample(conformance("MCFifoLink", 7, [4, 3], 3))
+        .and(problem)
+}
+
+/// Process 0 sends the payloads up to `messages` to process 1, and each has its own window. The history is what process
+/// 1 has delivered since it last started.
+fn conformance(run: &'static str, messages: Payload, windows: [u64; 2], crashes: u8) -> Conformance {
+    let system = System::new(windows.map(windowed))
+        .network(any_links())
+        .crash_recovery(crashes)
+        .script(0, Script::at_any_time((1..=messages).map(|message| Send { to: 1.into(), message })))
+        .observing(Vec::new(), |delivered, seen| match seen {
+            Observation::Indication { indication: Deliver { message, .. }, .. } => delivered.push(*message),
+            Observation::Crash { process } if usize::from(*process) == 1 => delivered.clear(),
+            _ => {}
+        });
+    Conformance::new("FifoLink", run, system, state)
+        .constant("Messages", number(messages))
+        .constant("SendWindow", number(windows[0]))
+        .constant("ReceiveWindow", number(windows[1]))
+        .constant("MaxCrashes", number(crashes))
+        .between(|transition| transition.survived().into_iter().collect())
+}
+
+/// The refinement mapping. The incarnation is read from storage, so an unsaved one does not count.
+fn state(view: View<'_, FifoLinks<Payload>, Vec<Payload>>) -> SpecState {
+    let sender = view.processes.get(0.into());
+    let outgoing = sender.state().and_then(|state| state.outgoing.get(&1.into()));
+    let incoming = view.processes.get(1.into()).state().and_then(|state| state.incoming.get(&0.into()));
+    let entry = |sequence: u64, payload: &Payload| record([("seq", number(sequence)), ("payload", number(*payload))]);
+    let unacknowledged = outgoing.iter().flat_map(|link| &link.unacknowledged);
+    let buffered = incoming.iter().flat_map(|link| link.messages.early());
+    variables([
+        ("sent", number(sender.asked)),
+        ("incarnation", number(sender.storage.unwrap_or(0))),
+        ("next", number(outgoing.map_or(0, |link| link.next))),
+        ("unacked", set(unacknowledged.map(|(sequence, payload)| entry(*sequence, payload)))),
+        ("heard", number(incoming.map_or(0, |link| link.incarnation))),
+        ("expected", number(incoming.map_or(0, |link| link.messages.next()))),
+        ("buffer", set(buffered.map(|(sequence, payload)| entry(sequence, payload)))),
+        ("delivered", tuple(view.history.iter().copied().map(number))),
+        ("msgs", set(view.messages.iter().map(|sent| frame(&sent.message)))),
+        ("down", set(view.processes.iter().filter(|(_, it)| !it.is_up()).map(|(id, _)| process(id)))),
+        ("crashes", number(view.spent.crashes)),
+    ])
+}
+
+fn frame(frame: &Frame<Payload>) -> Value {
+    match *frame {
+        Frame::Data { incarnation, base, sequence, message } => record([
+            ("type", string("data")),
+            ("incarnation", number(incarnation)),
+            ("base", number(base)),
+            ("seq", number(sequence)),
+            ("payload", number(message)),
+        ]),
+        Frame::Acknowledgement { incarnation, sequence } => {
+            record([("type", string("ack")), ("incarnation", number(incarnation)), ("seq", number(sequence))])
+        }
+    }
 }
 
 fn links() -> PerfectLinks<Payload> {
