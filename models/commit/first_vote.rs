@@ -5,14 +5,17 @@ use super::runs::{
 };
 use super::{Outcomes, spec};
 use stateright::actor::Id;
-use synod::broadcast::sequencer::Sequencer;
+use synod::broadcast::sequencer::{self, Sequencer};
 use synod::commit::Vote;
 use synod::commit::first_vote::{FirstVote, Message};
-use synod::detector::oracle::{CrashNotification, Oracle};
-use synod::stack::{Both, Either, Stack};
-use synod::system::{Faults, Network, System};
+use synod::detector::oracle::{CrashNotification, Mistake, Oracle};
+use synod::event::processes;
+use synod::quorum::ProcessSet;
+use synod::stack::{Both, Either, Part, Stack};
+use synod::system::{Faults, Network, System, View};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::{self, by_process, number, record, set, string, tuple, variables};
+use synod_testkit::conformance::{Conformance, SpecState, Suite, Transition, Value};
 use synod_testkit::view::Picture;
 
 /// Returns the registry entry for atomic commit by total order broadcast.
@@ -21,7 +24,7 @@ pub fn algorithm() -> Algorithm {
         .family("commit")
         .summary("atomic commit over total order broadcast: the first vote by or for each participant counts")
         .cases(Systems::all())
-        .conformance("Commit.tla", suite)
+        .conformance("FirstVote.tla", suite)
         .known_as("atomic commit over total order broadcast", &["total-order-commit"])
         .view(|p| Picture::new("participant").rows(p, &["transactions=open", "suspects=suspected"]))
 }
@@ -51,8 +54,98 @@ systems! {
 
 /// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    let sampled = stopping(voting(group(4), 1, &[0, 2, 3], ANY), &[1, 2]);
-    Suite::of(spec::held(&[1, 2], suspected()).taking(46), spec::held(&[0, 2, 3], sampled))
+    let crashing = conformance("MCFirstVote", 2, &[0, 1], &[0, 1], &[]);
+    let erring = conformance("MCFirstVoteErring", 2, &[0, 1], &[], &[(1, 0)]);
+    // The last process is neither coordinator nor participant.
+    let sampled = conformance("MCFirstVote", 5, &[1, 2, 3], &[0, 1], &[(0, 2), (2, 3), (3, 2)]);
+    Suite::in_full_view(crashing.taking(3_539).besides("crash notifications at the sequencer"), sampled)
+        .exhaustive(erring.taking(6_166))
+}
+
+/// The first of `n` processes is the coordinator. For each pair in `mistakes`, the first falsely suspects the second,
+/// which must not be `mortal`. A further process is the sequencer. It stands for the abstract broadcast, so it neither
+/// delivers nor crashes.
+fn conformance(
+    run: &'static str,
+    n: usize,
+    participants: &[usize],
+    mortal: &[usize],
+    mistakes: &[(usize, usize)],
+) -> Conformance {
+    let process = |id| {
+        let detector = Oracle::erring(mistakes.iter().filter(|(by, _)| *by == id).map(|(_, about)| Id::from(*about)));
+        Stack::new(FirstVote, Both::new(detector, Sequencer::new(n).sequencer(n.into())))
+    };
+    let system = crashing(voting((0..=n).map(process).collect(), 0, participants, ANY), mortal);
+    Conformance::new("FirstVote", run, system, state)
+        .constant("N", number(n))
+        .constant("Participants", set(participants.iter().copied().map(number)))
+        .constant("MayCrash", set(mortal.iter().copied().map(number)))
+        .constant("Mistakes", set(mistakes.iter().map(|(by, about)| tuple([number(*by), number(*about)]))))
+        .between(intermediate_states)
+}
+
+/// A process withdraws in the step in which it votes or suspects, and may then crash. If it crashes before it reports a
+/// decision, the specification does not take the step that decides.
+fn intermediate_states(step: &Transition<'_>) -> Vec<SpecState> {
+    let before = step.before();
+    let handled = step.survived().unwrap_or_else(|| step.after().clone());
+    let mut states = Vec::new();
+    if handled["decided"] != before["decided"] && handled["inbox"] == before["inbox"] {
+        let mut undecided = handled.clone();
+        undecided.insert("decided".to_string(), before["decided"].clone());
+        states.push(undecided);
+    }
+    if handled["decided"] == step.after()["decided"] && handled != *step.after() {
+        states.push(handled);
+    }
+    states
+}
+
+/// The refinement mapping. It hides the crash notifications in flight. The links are FIFO, so the messages to and from
+/// the sequencer are in order, and no process buffers one.
+fn state(view: View<'_, Process, Outcomes>) -> SpecState {
+    let n = view.processes.count() - 1;
+    let mut pending = vec![Vec::new(); n];
+    let mut inboxes = vec![Vec::new(); n];
+    for sent in view.messages.iter() {
+        match &sent.message {
+            Either::First(_) => {}
+            Either::Second(sequencer::Message::Submitted(it)) => pending[usize::from(sent.from)].push(payload(it)),
+            Either::Second(sequencer::Message::Numbered { message, .. }) => {
+                inboxes[usize::from(sent.to)].push(payload(&message.payload));
+            }
+        }
+    }
+    let layer = |id| view.processes.get(id).state().map(|state| &state.layer);
+    let members = |all: Option<ProcessSet>| set(all.unwrap_or_default().iter().map(value::process));
+    let missing = |id| members(layer(id).and_then(|layer| layer.open.values().next()).map(|open| open.missing));
+    let is_prepared = |id: &Id| layer(*id).is_some_and(|layer| !layer.last.is_empty());
+    let mistakes = processes(n).flat_map(|by| processes(n).map(move |about| (by, about))).filter(|(by, about)| {
+        view.processes.get(*by).timers.contains_key(&Part::Below(Either::First(Mistake::Make(*about))))
+    });
+    let mut state = spec::state(view.history, n);
+    state.extend(variables([
+        ("prepared", set(processes(n).filter(is_prepared).map(value::process))),
+        ("missing", by_process(processes(n).map(missing))),
+        ("suspected", by_process(processes(n).map(|id| members(layer(id).map(|layer| layer.suspected))))),
+        ("mistakes", set(mistakes.map(|(by, about)| tuple([by, about].map(value::process))))),
+        ("pending", by_process(pending.into_iter().map(tuple))),
+        ("inbox", by_process(inboxes.into_iter().map(tuple))),
+        ("crashed", set(processes(n).filter(|id| layer(*id).is_none()).map(value::process))),
+    ]));
+    state
+}
+
+fn payload(message: &Message) -> Value {
+    match *message {
+        Message::Prepare(..) => record([("type", string("prepare"))]),
+        Message::Vote(_, participant, vote) => record([
+            ("type", string("vote")),
+            ("participant", value::process(participant)),
+            ("vote", string(if vote == Vote::Yes { "yes" } else { "no" })),
+        ]),
+    }
 }
 
 type Process = Stack<FirstVote, Both<Oracle, Sequencer<Message>>>;
