@@ -2,18 +2,19 @@
 
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
-use synod::register::Indication;
-use synod::shared_memory::single_copy::{Cells, Register, SingleCopy};
+use synod::register::{Indication, Request};
+use synod::shared_memory::single_copy::{Cells, Message, Register, SingleCopy};
 use synod::stack::Keyed;
-use synod::system::{Faults, Observation, Script, System};
+use synod::system::{Envelope, Faults, Observation, Script, System, View};
 use synod_models_common::pictures::configured;
 use synod_models_common::register::properties::{live, new_reads};
 use synod_models_common::register::runs;
-use synod_models_common::register::runs::{PAIR, TWICE, TWO_WRITERS, doing};
-use synod_models_common::register::spec::{ATOMIC, held, recording};
+use synod_models_common::register::runs::{PAIR, Scripts, TWO_WRITERS, doing};
+use synod_models_common::register::spec::{History, recording};
 use synod_models_common::register::{Atomic, Value, atomic, impatient, numbered, termination};
 use synod_testkit::Algorithm;
-use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, SpecState, Suite};
 use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the single-copy object.
@@ -22,7 +23,7 @@ pub fn algorithm() -> Algorithm {
         .family("shared_memory")
         .summary("single-copy object: one process hosts it and applies all requests")
         .cases(Systems::all())
-        .conformance("Histories.tla", suite)
+        .conformance("SingleCopy.tla", suite)
         .known_as("single-copy (central server) object", &["central-server"]);
     let owner = |system: &str| if system == "two_keys" { 1 } else { 2 };
     configured(algorithm, owner, |p, owner| {
@@ -55,10 +56,42 @@ systems! {
 
 /// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    Suite::of(
-        held(ATOMIC, recording(group(), TWO_WRITERS)).taking(306),
-        held(ATOMIC, recording(group(), TWICE).crash_stop(1)),
-    )
+    let sampled = conformance("MCSingleCopyThree", &[&[Write(1)], &[Write(2)], &[Read, Read]]);
+    Suite::in_full_view(conformance("MCSingleCopy", TWO_WRITERS).taking(3_532), sampled)
+}
+
+/// The owner in the TLC runs.
+const OWNER: usize = 1;
+
+/// There is a process for each script, and all may crash. The scripts must be those of the TLC run.
+fn conformance(run: &'static str, scripts: Scripts) -> Conformance {
+    let system = recording(vec![SingleCopy::register(OWNER.into()); scripts.len()], scripts);
+    Conformance::new("SingleCopy", run, system.crash_stop(Faults::unlimited()), state)
+        .with_delayed_self_messages()
+        // If a client crashes before it reports a response, only the crash is visible.
+        .between(|step| Vec::from_iter(step.survived().filter(|state| state["history"] == step.after()["history"])))
+}
+
+/// The refinement mapping.
+fn state(view: View<'_, Register<Value>, History>) -> SpecState {
+    let message = |sent: &Envelope<Message<Request<Value>, Indication<Value>>>| {
+        let (kind, value) = match sent.message {
+            Message::Invoke(Request::Read { .. }) => ("read", None),
+            Message::Invoke(Request::Write { value, .. }) => ("write", Some(value)),
+            Message::Respond(Indication::Value { value, .. }) => ("value", value),
+            Message::Respond(Indication::Written { .. }) => ("written", None),
+            Message::Respond(Indication::Refused { .. }) => ("refused", None),
+        };
+        addressed(kind, sent, [("value", number(value.unwrap_or(0)))])
+    };
+    let object = view.processes.get(OWNER.into()).state().copied().flatten();
+    let mut state = variables([
+        ("object", number(object.unwrap_or(0))),
+        ("msgs", set(view.messages.iter().filter(|sent| view.processes.get(sent.to).is_up()).map(message))),
+        ("crashed", set(view.processes.iter().filter(|(_, it)| !it.is_up()).map(|(id, _)| process(id)))),
+    ]);
+    state.extend(view.history.state());
+    state
 }
 
 fn group() -> Vec<Register<Value>> {
