@@ -188,6 +188,10 @@ AcknowledgedIsDelivered == crashes = 0 => 1 .. sent = Delivered \cup {u.payload 
 \* The buffer is bounded, and holds no message that could be delivered.
 BufferFitsIntoWindow == Numbers(buffer) \subseteq expected + 1 .. expected + ReceiveWindow - 1
 
+\* A message waits only for numbers that were unacknowledged when it was transmitted. The others may never come again.
+WaitsOnlyForUnacknowledged ==
+  \A u \in buffer : \E m \in To(Receiver) : m.incarnation = heard /\ m.seq = u.seq /\ m.base <= expected
+
 \* The link never stalls, even after crashes. Without crashes, AcknowledgedIsDelivered makes this reliable delivery.
 EventualAcknowledgement == unacked # {} ~> unacked = {}
 
