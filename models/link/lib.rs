@@ -191,7 +191,16 @@ pub fn silence_eventually<A: Module, H: Data>(system: System<A, H>) -> System<A,
 }
 
 /// Adds the FIFO order property: the messages on each link are delivered in the order sent.
+///
+/// The history shows only which messages are delivered after a step. A step assertion therefore checks the order of
+/// those that one step delivers.
 pub fn in_order<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
+    let system = system.assert_steps(|step| {
+        let mut delivered = Vec::from_iter(step.indications().map(|delivery| (delivery.from, delivery.message)));
+        // The sort is stable, so it keeps the order of each sender's messages.
+        delivered.sort_by_key(|(sender, _)| *sender);
+        assert!(delivered.is_sorted(), "a step must deliver the messages of each sender in FIFO order");
+    });
     system.always("FIFO order").given(history(Traffic::has_followers)).history(Traffic::is_in_order)
 }
 

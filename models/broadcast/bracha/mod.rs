@@ -159,6 +159,11 @@ fn two_broadcasts() -> Model {
     broadcasting_twice(live(system(2, 0)), 1)
         .always("FIFO order")
         .history(|delivered| is_fifo(delivered))
+        // The history shows only which messages are delivered after a step.
+        .assert_steps(|step| {
+            let payloads = step.indications().map(|message| message.payload);
+            assert!(payloads.is_sorted(), "a step must deliver its messages in FIFO order");
+        })
         .sometimes("both broadcasts are delivered")
         .history(|delivered| delivered.iter().all(|own| own.len() == 2))
 }

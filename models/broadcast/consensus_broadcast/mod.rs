@@ -53,6 +53,10 @@ systems! {
     garbage_collection: verified(342, forgetting());
     /// two processes over Paxos; both broadcast, and neither times out
     over_paxos: verified(115, senders(guarantees(vec![process(2); 2]), [0, 1]).network(Network::fifo()).firings(0));
+    /// as `fifo_channels`, over Paxos, whose rounds last long enough to decide several messages of one sender
+    fifo_over_paxos: verified(
+        133, three_messages(fifo_order(guarantees(vec![process(2); 2]))).network(Network::fifo()).firings(0),
+    );
     /// liveness: one of two processes broadcasts three times and the other once; they report after every third round
     burst_liveness: verified(672, burst());
     /// liveness with a consensus that repeats proposals; the two processes report at different periods

@@ -298,7 +298,16 @@ pub fn delivery_eventually<A: BroadcastActor>(
 
 /// Adds FIFO order: each sender's messages are delivered in the order broadcast. Some process in the system must
 /// broadcast at least twice, and the payloads of each process must increase.
+///
+/// The history shows only which messages are delivered after a step. A [step assertion](System::assert_steps) therefore
+/// checks the order of those that one step delivers.
 pub fn fifo_order<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+    let system = system.assert_steps(|step| {
+        let mut delivered = Vec::from_iter(step.indications().map(|message| (message.sender, message.payload)));
+        // The sort is stable, so it keeps the order of each sender's messages.
+        delivered.sort_by_key(|(sender, _)| *sender);
+        assert!(delivered.is_sorted(), "a step must deliver the messages of each sender in FIFO order");
+    });
     system.always("FIFO order").given(history(Deliveries::has_followers)).history(Deliveries::is_in_order)
 }
 
