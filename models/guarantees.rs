@@ -1,35 +1,19 @@
-//! Reads `guarantees.txt`, which names the property that checks each guarantee in an algorithm's header.
+//! Reads `guarantees.txt`, which lists the properties that each algorithm's header names as its guarantees.
+//!
+//! The headers are outside this package, so the test `sources` copies the names into that table.
 
 use synod_testkit::Algorithm;
 
-/// The table. Its first lines describe its format.
-pub const TABLE: &str = include_str!("guarantees.txt");
+/// A line `[ALGORITHM]` starts a section, each further line is a property, and an empty line ends the section.
+const TABLE: &str = include_str!("guarantees.txt");
 
-/// A line of the table.
-pub struct Guarantee {
-    /// The name of the property.
-    pub property: &'static str,
-    /// The words in which the header states it.
-    pub quotation: &'static str,
-}
-
-/// Returns the guarantees of the algorithm with this name.
-pub fn of(algorithm: &str) -> Vec<Guarantee> {
-    let section = TABLE.lines().skip_while(|line| !names(line).any(|name| name == algorithm));
-    let guarantee = |line: &'static str| {
-        let (property, quotation) = line.split_once(" = ").unwrap_or((line, line));
-        Guarantee { property, quotation }
-    };
-    section.skip(1).take_while(|line| !line.is_empty()).map(guarantee).collect()
-}
-
-/// Returns the algorithms that a line names, if it starts a section.
-pub fn names(line: &str) -> impl Iterator<Item = &str> {
-    let names = line.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
-    names.unwrap_or("").split_whitespace()
+/// Returns the properties that the algorithm with this name guarantees, in the order of its header.
+pub fn of(algorithm: &str) -> Vec<&'static str> {
+    let heading = format!("[{algorithm}]");
+    TABLE.lines().skip_while(|line| *line != heading).skip(1).take_while(|line| !line.is_empty()).collect()
 }
 
 pub(crate) fn declare(algorithm: Algorithm) -> Algorithm {
-    let properties = Vec::from_iter(of(algorithm.name).iter().map(|guarantee| guarantee.property));
+    let properties = of(algorithm.name);
     algorithm.guarantees(&properties)
 }

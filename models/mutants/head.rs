@@ -16,6 +16,9 @@
 //! closest to allowing it. `Instance` names the TLC run of the conformance instance that rejects it, if that is not the
 //! first. `Source: NAME` reuses the diff of another mutant, to check it in another system; a diff of the mutant's own
 //! is then optional, and is applied second.
+//!
+//! A search ends at the first violation, which can hide others. `Also violates` names further properties of the same
+//! system, separated by semicolons. A search for each of them alone must find a counterexample.
 
 /// The header of a mutant's diff.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -30,6 +33,8 @@ pub struct Head<'a> {
     pub steps: usize,
     /// The kind of the counterexample's last step, and the process that takes it.
     pub last: (&'a str, Option<usize>),
+    /// The further properties that are violated, separated by semicolons. See [`Head::further_properties`].
+    pub also_violates: Option<&'a str>,
     /// The step that the specification rejects, and the action that comes closest to allowing it.
     pub refused: Option<(&'a str, &'a str)>,
     /// The TLC run of the conformance instance that rejects the mutant. By default, the first instance does.
@@ -64,9 +69,16 @@ impl<'a> Head<'a> {
             property: wanted("Violates")?,
             steps: count.parse().map_err(|_| unreadable())?,
             last,
+            also_violates: entry("Also violates"),
             refused: entry("Refused").map(|refused| refused.split_once(", ").unwrap_or((refused, ""))),
             instance: entry("Instance"),
             source: entry("Source"),
         })
+    }
+
+    /// Returns the properties that the mutant violates besides the first one.
+    #[allow(dead_code, reason = "build.rs includes this file, and does not need the properties")]
+    pub fn further_properties(&self) -> impl Iterator<Item = &'a str> + use<'a> {
+        self.also_violates.into_iter().flat_map(|names| names.split("; "))
     }
 }

@@ -92,6 +92,11 @@ pub fn of(algorithm: &str) -> Vec<Mutant> {
     Variant::of(algorithm).map(Variant::mutant).collect()
 }
 
+/// Returns the header of the mutant `name` of `algorithm`, or `None` if there is no such mutant or it is malformed.
+pub fn head(algorithm: &str, name: &str) -> Option<Head<'static>> {
+    Head::read(Variant::of(algorithm).find(|variant| variant.name == name)?.head).ok()
+}
+
 /// Returns [`synod_models::algorithms`], with this package's mutants added.
 pub fn algorithms() -> Vec<Algorithm> {
     let mut algorithms = synod_models::algorithms();

@@ -14,8 +14,13 @@
 //! assert_eq!(cluster.indications(2), []);
 //! ```
 //!
-//! **Guarantees** validity, no duplication and no creation. It does not guarantee agreement: a sender that crashes
-//! during a broadcast may reach only some processes.
+//! **Guarantees**:
+//!
+//! - `validity`: if a correct process broadcasts a message, every correct process delivers it.
+//! - `no duplication`: a process delivers a message at most once.
+//! - `no creation`: a message that is delivered with sender s was broadcast by s.
+//!
+//! It does not guarantee agreement: a sender that crashes during a broadcast may reach only some processes.
 //!
 //! **Model**: asynchronous processes that crash and may restart, and [perfect links](crate::link::perfect). Any number
 //! of processes may crash.

@@ -17,10 +17,15 @@
 //! A process echoes the first payload that the sender gives it. It announces that it is *ready* for a payload once more
 //! than (n+f)/2 processes have echoed it, or f+1 are ready. It delivers once 2f+1 are ready.
 //!
-//! **Guarantees** validity, no duplication and no creation for correct senders. For any sender it guarantees
-//! consistency (correct processes deliver at most one payload per sequence number) and totality (if a correct process
-//! delivers it, all do). Each sender's messages are delivered in the order of their sequence numbers, so correct
-//! processes agree on its first, second and later messages.
+//! **Guarantees**:
+//!
+//! - `consistency`: for any sender, correct processes deliver at most one payload per sequence number.
+//! - `no duplication`: a correct process delivers a message of a correct sender at most once.
+//! - `no creation`: a message that a correct process delivers with a correct sender s was broadcast by s.
+//! - `validity`: if a correct process broadcasts a message, every correct process delivers it.
+//! - `totality`: for any sender, if a correct process delivers a message, all correct processes do.
+//! - `FIFO order`: each sender's messages are delivered in the order of their sequence numbers, so correct processes
+//!   agree on its first, second and later messages.
 //!
 //! **Model**: n > 3f asynchronous processes, of which f may be Byzantine, on perfect links that authenticate the
 //! sender, such as [these](crate::link::authenticated). No signatures are needed.
@@ -193,7 +198,7 @@ impl<P: Data> Bracha<P> {
         if self.may_deliver(readies) {
             state.pending.remove(&(sender, sequence));
             complete.insert(sequence, payload.clone());
-            // Without this: mutant delivers_out_of_sequence.
+            // Without this: mutants delivers_out_of_sequence, delivers_newest_first.
             while let Some((_, payload)) = complete.take_next() {
                 out.indicate(id, Deliver { sender, payload });
             }

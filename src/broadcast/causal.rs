@@ -19,10 +19,18 @@
 //! A message happened before every later broadcast of its sender, and before every broadcast that a process makes after
 //! delivering it. The relation is transitive.
 //!
-//! **Guarantees** causal order: a process delivers a message only after every message that happened before it,
-//! including the earlier ones of the same sender. The layer preserves the validity, no duplication, no creation,
-//! agreement and uniform agreement of the broadcast below. If the broadcast below delivers a message twice, the layer
-//! delivers it once.
+//! **Guarantees**:
+//!
+//! - `causal order`: a process delivers a message only after every message that happened before it, including the
+//!   earlier ones of the same sender.
+//! - `validity`: if a correct process broadcasts a message, every correct process delivers it.
+//! - `no duplication`: a process delivers a message at most once, even if the broadcast below delivers it twice.
+//! - `no creation`: a message that is delivered with sender s was broadcast by s.
+//! - `agreement`: if a correct process delivers a message, every correct process delivers it.
+//! - `uniform agreement`: if any process delivers a message, every correct process delivers it.
+//!
+//! The layer only preserves validity, no creation, agreement and uniform agreement: each holds if the broadcast below
+//! guarantees it.
 //!
 //! **Model**: crash-stop processes, and the model of the broadcast below. If processes can crash, that broadcast must
 //! guarantee agreement; otherwise a message may wait forever for a predecessor. Without crashes,

@@ -17,8 +17,17 @@
 //! assert_eq!(cluster.indications(1), cluster.indications(2)); // Both senders deliver in the same order.
 //! ```
 //!
-//! **Guarantees** no duplication, no creation and total order. While the consensus below terminates, it also guarantees
-//! validity and uniform agreement. On a FIFO broadcast it also guarantees FIFO order.
+//! **Guarantees**:
+//!
+//! - `total order`: of the sequences that any two processes deliver, one is a prefix of the other.
+//! - `no duplication`: a process delivers a message at most once.
+//! - `no creation`: a message that is delivered with sender s was broadcast by s.
+//! - `validity`: while the consensus below terminates, every correct process delivers each message that a correct
+//!   process broadcasts.
+//! - `uniform agreement`: while the consensus below terminates, every correct process delivers each message that any
+//!   process delivers.
+//! - `FIFO order`: on a FIFO broadcast, a process delivers a message only after all earlier messages of the same
+//!   sender.
 //!
 //! **Model**: crash-stop processes, and the models of the modules below. The broadcast must guarantee agreement if the
 //! consensus waits for proposals from several processes, or if the announcement of a decision can be lost when its

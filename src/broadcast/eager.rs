@@ -13,8 +13,14 @@
 //! assert_eq!(cluster.indications(2), [Deliver { sender: 0.into(), payload: "tea" }]);
 //! ```
 //!
-//! **Guarantees** validity, no duplication, no creation, and agreement among correct processes. It does not guarantee
-//! uniform agreement: a process may deliver a message and crash before any of its relays arrives.
+//! **Guarantees**:
+//!
+//! - `validity`: if a correct process broadcasts a message, every correct process delivers it.
+//! - `no duplication`: a process delivers a message at most once.
+//! - `no creation`: a message that is delivered with sender s was broadcast by s.
+//! - `agreement`: if a correct process delivers a message, every correct process delivers it.
+//!
+//! It does not guarantee uniform agreement: a process may deliver a message and crash before any of its relays arrives.
 //!
 //! **Model**: asynchronous crash-stop processes and [perfect links](crate::link::perfect). Duplicates are tolerated
 //! too. Any number of processes may crash.

@@ -15,9 +15,17 @@
 //! assert!(cluster.indications(2).iter().map(|delivery| delivery.payload).eq(["first", "second"]));
 //! ```
 //!
-//! **Guarantees** FIFO order: a process delivers a message only after all earlier messages of the same sender. The
-//! layer preserves the validity, no duplication, no creation, agreement and uniform agreement of the broadcast below.
-//! If the broadcast below delivers a message twice, the layer delivers it once.
+//! **Guarantees**:
+//!
+//! - `FIFO order`: a process delivers a message only after all earlier messages of the same sender.
+//! - `validity`: if a correct process broadcasts a message, every correct process delivers it.
+//! - `no duplication`: a process delivers a message at most once, even if the broadcast below delivers it twice.
+//! - `no creation`: a message that is delivered with sender s was broadcast by s.
+//! - `agreement`: if a correct process delivers a message, every correct process delivers it.
+//! - `uniform agreement`: if any process delivers a message, every correct process delivers it.
+//!
+//! The layer only preserves validity, no creation, agreement and uniform agreement: each holds if the broadcast below
+//! guarantees it.
 //!
 //! **Model**: crash-stop processes, and the model of the broadcast below. Unlike [causal
 //! order](crate::broadcast::causal), it does not need agreement: a message waits only for earlier messages of its own

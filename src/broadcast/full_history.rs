@@ -15,9 +15,17 @@
 //! assert!(cluster.indications(2).iter().map(|delivery| delivery.payload).eq(["question", "answer"]));
 //! ```
 //!
-//! **Guarantees** causal order, no duplication and no creation. The layer preserves the validity, agreement and uniform
-//! agreement of the broadcast below. Unlike [`causal`](crate::broadcast::causal), it preserves validity even if that
-//! broadcast lacks agreement.
+//! **Guarantees**:
+//!
+//! - `causal order`: a process delivers a message only after every message that happened before it.
+//! - `validity`: if a correct process broadcasts a message, every correct process delivers it.
+//! - `no duplication`: a process delivers a message at most once.
+//! - `no creation`: a message that is delivered with sender s was broadcast by s.
+//! - `agreement`: if a correct process delivers a message, every correct process delivers it.
+//! - `uniform agreement`: if any process delivers a message, every correct process delivers it.
+//!
+//! The layer only preserves validity, agreement and uniform agreement: each holds if the broadcast below guarantees it.
+//! Unlike [`causal`](crate::broadcast::causal), it preserves validity even if that broadcast lacks agreement.
 //!
 //! **Model**: crash-stop processes, and the model of the broadcast below. No process may be Byzantine, because it could
 //! forge the messages of others in its history.

@@ -14,10 +14,18 @@
 //! assert!(reached >= 15);
 //! ```
 //!
-//! **Guarantees** no duplication and no creation. Validity and agreement hold only with a probability, because a
-//! process may never be chosen. The probability that all processes deliver a message depends on their number and on the
-//! fanout. With four processes and a fanout of two, it is 8/9 without crashes, and 4/9 if a process other than the
-//! sender crashes at the worst moment. With a fanout of n-1 this is [eager reliable broadcast](super::eager).
+//! **Guarantees**:
+//!
+//! - `no duplication`: a process delivers a message at most once.
+//! - `no creation`: a message that is delivered with sender s was broadcast by s.
+//! - `every correct process delivers the message`: this holds only with a probability, which depends on the number of
+//!   processes and on the fanout. With four processes and a fanout of two, it is 8/9 without crashes, and 4/9 if a
+//!   process other than the sender crashes at the worst moment.
+//! - `validity`: with a fanout of n-1, every correct process delivers each message that a correct process broadcasts.
+//! - `agreement`: with a fanout of n-1, every correct process delivers each message that a correct process delivers.
+//!
+//! With a fanout of n-1 this is [eager reliable broadcast](super::eager). With a smaller one, validity and agreement
+//! hold only with a probability, because a process may never be chosen.
 //!
 //! **Model**: asynchronous crash-stop processes and [perfect links](crate::link::perfect). Duplicates are tolerated
 //! too.

@@ -15,7 +15,16 @@
 //! assert_eq!(cluster.indications(1), cluster.indications(2)); // Both senders deliver in the same order.
 //! ```
 //!
-//! **Guarantees** validity, no duplication, no creation, uniform agreement, total order, FIFO order and causal order.
+//! **Guarantees**:
+//!
+//! - `total order`: of the sequences that any two processes deliver, one is a prefix of the other.
+//! - `no duplication`: a process delivers a message at most once.
+//! - `no creation`: a message that is delivered with sender s was broadcast by s.
+//! - `FIFO order`: a process delivers a message only after all earlier messages of the same sender.
+//! - `causal order`: a process delivers a message only after every message that happened before it.
+//! - `validity`: while all processes are up, every process delivers each message that is broadcast.
+//! - `uniform agreement`: while all processes are up, every process delivers each message that any process delivers.
+//!
 //! There is no leader or sequencer. In return, all processes must be up: after a process crashes, messages that it has
 //! not acknowledged are never delivered.
 //!
@@ -142,7 +151,7 @@ impl<P: Data> Actor for LamportBroadcast<P> {
         // Every future message from a process has a later timestamp than the last one received from it.
         let State { heard, waiting, .. } = state;
         let complete = others(self.processes, id).map(|other| heard[usize::from(other)]).min().unwrap_or(u64::MAX);
-        // Without this: mutant delivers_on_arrival.
+        // Without this: mutants delivers_on_arrival, delivers_newest_first.
         while let Some(first) = waiting.first_entry().filter(|first| first.key().time <= complete) {
             let (Timestamp { process, .. }, payload) = first.remove_entry();
             out.indicate(id, Deliver { sender: process, payload });

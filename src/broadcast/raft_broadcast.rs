@@ -17,8 +17,16 @@
 //! assert_eq!(cluster.indications(1), cluster.indications(2));
 //! ```
 //!
-//! **Guarantees** no duplication, no creation, total order, FIFO order and causal order. While a majority is up, it
-//! also guarantees validity and uniform agreement.
+//! **Guarantees**:
+//!
+//! - `total order`: of the sequences that any two processes deliver, one is a prefix of the other.
+//! - `no duplication`: a process delivers a message at most once.
+//! - `no creation`: a message that is delivered with sender s was broadcast by s.
+//! - `FIFO order`: a process delivers a message only after all earlier messages of the same sender.
+//! - `causal order`: a process delivers a message only after every message that happened before it.
+//! - `validity`: while a majority is up, every correct process delivers each message that a correct process broadcasts.
+//! - `uniform agreement`: while a majority is up, every correct process delivers each message that any process
+//!   delivers.
 //!
 //! **After a restart** a process delivers all messages again from the first, so that a layer above can rebuild its
 //! state. Messages that the process broadcast before the crash are lost if they had reached no other process.

@@ -15,9 +15,18 @@
 //! assert_eq!(cluster.indications(1), cluster.indications(2)); // Both senders deliver in the same order.
 //! ```
 //!
-//! **Guarantees** no duplication, no creation and total order: of the sequences that any two processes deliver, one is
-//! a prefix of the other. On FIFO links it also guarantees FIFO order, and therefore causal order. As long as the
-//! sequencer does not crash, it guarantees validity and uniform agreement, however many other processes crash.
+//! **Guarantees**:
+//!
+//! - `total order`: of the sequences that any two processes deliver, one is a prefix of the other.
+//! - `no duplication`: a process delivers a message at most once.
+//! - `no creation`: a message that is delivered with sender s was broadcast by s.
+//! - `FIFO order`: on FIFO links, a process delivers a message only after all earlier messages of the same sender.
+//! - `causal order`: on FIFO links, a process delivers a message only after every message that happened before it. This
+//!   follows from FIFO order and total order.
+//! - `validity`: as long as the sequencer does not crash, every correct process delivers each message that a correct
+//!   process broadcasts, however many other processes crash.
+//! - `uniform agreement`: as long as the sequencer does not crash, every correct process delivers each message that any
+//!   process delivers, however many other processes crash.
 //!
 //! After the sequencer crashes, only messages that it has already sent are delivered. The last of them may reach only
 //! some processes, and the sequencer may have delivered a message that reaches no other process.

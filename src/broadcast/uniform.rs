@@ -15,9 +15,17 @@
 //! assert_eq!(cluster.indications(0), [Deliver { sender: 0.into(), payload: "tea" }]);
 //! ```
 //!
-//! **Guarantees** validity, no duplication, no creation and uniform agreement: if any process delivers a message, even
-//! one that crashes right afterward, every correct process delivers it. This holds because the majority that relayed
-//! the message contains a correct process, whose relays arrive. On FIFO links it also guarantees FIFO order.
+//! **Guarantees**:
+//!
+//! - `validity`: if a correct process broadcasts a message, every correct process delivers it.
+//! - `no duplication`: a process delivers a message at most once.
+//! - `no creation`: a message that is delivered with sender s was broadcast by s.
+//! - `uniform agreement`: if any process delivers a message, even one that crashes right afterward, every correct
+//!   process delivers it.
+//! - `FIFO order`: on FIFO links, a process delivers a message only after all earlier messages of the same sender.
+//!
+//! Uniform agreement holds because the majority that relayed the message contains a correct process, whose relays
+//! arrive.
 //!
 //! **Model**: asynchronous crash-stop processes, of which only a minority crash, and [perfect
 //! links](crate::link::perfect). Duplicates are tolerated too. With another quorum system, the correct processes must

@@ -20,8 +20,15 @@
 //! assert!(cluster.indications(1).contains(&Indication::Decided { transaction, decision: Decision::Abort }));
 //! ```
 //!
-//! **Guarantees** atomicity, validity and stability, regardless of the detector's accuracy: a false suspicion may abort
-//! a transaction. As long as the broadcast delivers, every live process decides, whichever processes crash.
+//! **Guarantees**:
+//!
+//! - `atomicity`: no two processes decide differently, even if one of them crashes.
+//! - `validity`: commit is decided only if every participant has voted yes.
+//! - `stability`: a process never changes its decision.
+//! - `termination`: as long as the broadcast delivers, every live process decides, whichever processes crash.
+//!
+//! Atomicity, validity and stability hold regardless of the detector's accuracy, but a false suspicion may abort a
+//! transaction.
 //!
 //! **Model**: crash-stop processes; FIFO-total order broadcast; a failure detector that eventually suspects every
 //! crashed process.
@@ -187,6 +194,7 @@ impl State {
         }
         let decision = match vote {
             Vote::No => Decision::Abort,
+            // Without this: mutant commits_on_first_yes.
             Vote::Yes if open.missing.is_empty() => Decision::Commit,
             Vote::Yes => return,
         };

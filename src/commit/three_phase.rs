@@ -24,8 +24,12 @@
 //! When the leader crashes, the live participant with the lowest ID takes over. It first brings all participants to its
 //! own phase. Then it commits if it is precommitted, and aborts otherwise.
 //!
-//! **Guarantees** atomicity, validity and stability, and that every live process decides, despite any number of
-//! crashes. Validity and stability also hold after false suspicions: a process never changes its own decision.
+//! **Guarantees**, despite any number of crashes:
+//!
+//! - `atomicity`: no two processes decide differently, even if one of them crashes.
+//! - `validity`: commit is decided only if every participant has voted yes. This also holds after false suspicions.
+//! - `stability`: a process never changes its own decision. This also holds after false suspicions.
+//! - `termination`: every live process decides.
 //!
 //! **Model**: fail-stop: crash-stop processes, perfect links, and a perfect detector. One false suspicion, as in a
 //! partition, can violate atomicity, so on real networks use [`paxos_commit`](super::paxos_commit).

@@ -13,8 +13,12 @@
 //! assert!((0..3).all(|id| cluster.indications(id) == [Decide("tea")]));
 //! ```
 //!
-//! **Guarantees** agreement, validity and integrity. While the arbiter is up, every process decides once a correct
-//! process has proposed.
+//! **Guarantees**:
+//!
+//! - `agreement`: no two processes decide different values.
+//! - `validity`: a decided value was proposed.
+//! - `integrity`: a process decides at most once.
+//! - `termination`: while the arbiter is up, every process decides once a correct process has proposed.
 //!
 //! **Model**: asynchronous crash-stop processes; links that may duplicate and reorder messages, but do not lose them.
 //!

@@ -21,8 +21,16 @@
 //! differed. Majorities intersect, so at most one value is proposed per round. A process decides that value if a whole
 //! majority proposes it, adopts it if any process does, and otherwise flips a coin.
 //!
-//! **Guarantees** agreement, validity and integrity. If a majority proposes and stays up, every live process decides
-//! with a probability that grows with each round, under any schedule. The number of rounds is unbounded.
+//! **Guarantees**:
+//!
+//! - `agreement`: no two processes decide different values.
+//! - `validity`: a decided value was proposed.
+//! - `integrity`: a process decides at most once.
+//! - `all processes decide`: if a majority proposes and stays up, every live process decides with a probability that
+//!   grows with each round, under any schedule.
+//! - `termination`: a run in which the processes have nothing left to do ends with a decision at every live process.
+//!
+//! The number of rounds is unbounded.
 //!
 //! **Model**: asynchronous crash-stop processes; perfect links; a scheduler that cannot predict coin flips.
 //!

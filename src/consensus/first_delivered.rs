@@ -13,8 +13,12 @@
 //! assert!((0..3).all(|id| cluster.indications(id) == [Decide("tea")]));
 //! ```
 //!
-//! **Guarantees** agreement, validity, integrity and termination: once the underlying broadcast delivers a proposal,
-//! every process decides.
+//! **Guarantees**:
+//!
+//! - `agreement`: no two processes decide different values.
+//! - `validity`: a decided value was proposed.
+//! - `integrity`: a process decides at most once.
+//! - `termination`: once the underlying broadcast delivers a proposal, every process decides.
 //!
 //! **Model**: that of the underlying broadcast, which must provide total order; crash-stop processes.
 //!

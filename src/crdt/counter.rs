@@ -14,8 +14,13 @@
 //! # Ok::<(), synod::crdt::Refusal>(())
 //! ```
 //!
-//! **Guarantees** convergence, and that no edit is lost: the value is the sum of the edits that a replica has seen. It
-//! cannot enforce a bound, such as a balance that must not become negative.
+//! **Guarantees**:
+//!
+//! - `the value reflects exactly the edits that it has seen`: the value is the sum of the edits that a replica has
+//!   seen, so no edit is lost.
+//! - `convergence`: replicas that have seen the same edits have the same value.
+//!
+//! It cannot enforce a bound, such as a balance that must not become negative.
 //!
 //! **Model**: a reliable broadcast in any order, or [whole states](super::state_based).
 //!

@@ -13,8 +13,12 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! **Guarantees** convergence, and that removed values stay removed. Of concurrent writes to a key all but one are
-//! lost.
+//! **Guarantees**:
+//!
+//! - `convergence`: replicas that have seen the same edits have the same value.
+//! - `removed values stay removed`: a replica contains nothing that an edit it has seen removed or replaced.
+//!
+//! Of concurrent writes to a key all but one are lost.
 //!
 //! **Model**: a reliable broadcast in any order, or [whole states](super::state_based).
 //!

@@ -13,8 +13,12 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! **Guarantees** convergence, that removed values stay removed, and that no added element is lost. A write survives a
-//! concurrent removal.
+//! **Guarantees**:
+//!
+//! - `convergence`: replicas that have seen the same edits have the same value.
+//! - `removed values stay removed`: a replica contains nothing that an edit it has seen removed or replaced.
+//! - `no added element is lost`: a replica keeps what the edits it has seen added, unless one removed or replaced it. A
+//!   write survives a concurrent removal.
 //!
 //! **Model**: a broadcast in causal order, or [whole states](super::state_based).
 //!

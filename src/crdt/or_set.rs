@@ -15,9 +15,13 @@
 //! # Ok::<(), synod::crdt::Refusal>(())
 //! ```
 //!
-//! **Guarantees** convergence, that removed values stay removed, and that no added element is lost. An element is
-//! present exactly if the replica has seen an addition that no removal it has seen had observed. So an addition wins
-//! over a concurrent removal, and a removed element can be added again.
+//! **Guarantees**:
+//!
+//! - `the value reflects exactly the edits that it has seen`: an element is present exactly if the replica has seen an
+//!   addition that no removal it has seen had observed. So removed values stay removed, and no added element is lost.
+//! - `replicas converge`: replicas that have seen the same edits have the same value.
+//!
+//! An addition wins over a concurrent removal, and a removed element can be added again.
 //!
 //! **Model**: a broadcast in causal order, or [whole states](super::state_based).
 //!

@@ -17,8 +17,14 @@
 //! assert_eq!(text.to_string(), "green teapot");
 //! ```
 //!
-//! **Guarantees** convergence, and that no character is lost or reappears. It does not guarantee agreement on order:
-//! characters inserted on either side of a concurrently deleted character may swap places.
+//! **Guarantees**:
+//!
+//! - `convergence`: replicas that have seen the same edits have the same value.
+//! - `no added element is lost`: no character is lost.
+//! - `removed values stay removed`: no deleted character reappears.
+//!
+//! It does not guarantee agreement on order: characters inserted on either side of a concurrently deleted character may
+//! swap places.
 //!
 //! **Model**: a broadcast in total and FIFO order, such as the [sequencer](crate::broadcast::sequencer); crash-stop
 //! processes.

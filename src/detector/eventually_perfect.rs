@@ -17,8 +17,10 @@
 //! assert_eq!(cluster.indications(0), [Indication::Suspect(1.into()), Indication::Restore(1.into())]);
 //! ```
 //!
-//! **Guarantees** strong completeness and eventual strong accuracy: every crashed process is eventually suspected, and
-//! eventually no live process is.
+//! **Guarantees**:
+//!
+//! - `completeness`: every crashed process is eventually suspected (strong completeness).
+//! - `eventual accuracy`: eventually no live process is suspected (eventual strong accuracy).
 //!
 //! **Model**: partial synchrony. Processes crash and may restart, and links may lose, duplicate and reorder messages.
 //! After some unknown time, no message is lost, and a round trip takes less than the maximum round length. Until then,

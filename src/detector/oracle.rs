@@ -13,8 +13,13 @@
 //! assert_eq!(cluster.indications(0), [Indication::Suspect(1.into())]);
 //! ```
 //!
-//! **Guarantees** completeness and accuracy, by construction. An [erring](Oracle::erring) oracle also suspects the
-//! given live processes once each, at any time, and later withdraws the suspicion.
+//! **Guarantees**, by construction:
+//!
+//! - `accuracy`: no live process is suspected.
+//! - `completeness`: every crashed process is eventually suspected.
+//!
+//! An [erring](Oracle::erring) oracle also suspects the given live processes once each, at any time, and later
+//! withdraws the suspicion.
 //!
 //! **Model**: crash-stop processes, in a system with [crash notifications](crate::system::System::crash_notifications);
 //! links that lose no messages.

@@ -14,8 +14,10 @@
 //! assert_eq!(cluster.indications(0), [Indication::Suspect(2.into())]);
 //! ```
 //!
-//! **Guarantees** strong completeness and strong accuracy: every crashed process is eventually suspected, and no live
-//! process is.
+//! **Guarantees**:
+//!
+//! - `accuracy`: no live process is suspected (strong accuracy).
+//! - `completeness`: every crashed process is eventually suspected (strong completeness).
 //!
 //! **Model**: synchronous. Crash-stop processes start at the same time, links lose no messages, a message takes at most
 //! the given delay, and clocks run at the same rate. A process may be suspected if it is paused for longer than one

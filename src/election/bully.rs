@@ -15,7 +15,11 @@
 //! assert_eq!(cluster.indications(0), [Leads(2.into()), Leads(1.into())]);
 //! ```
 //!
-//! **Guarantees** eventual leadership and at most one leader at a time. A leader is replaced only after it crashes.
+//! **Guarantees**:
+//!
+//! - `at most one leader at a time`: no two live processes consider themselves the leader.
+//! - `a leader is replaced only after it crashes`: no process abandons a live leader.
+//! - `eventual leadership`: eventually all live processes name the same live leader.
 //!
 //! **Model**: synchronous crash-stop processes that start together, and links that do not lose messages. A message
 //! takes at most the configured delay, and clocks run at the same rate. If a message takes longer, there may be two

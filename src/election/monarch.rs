@@ -15,9 +15,15 @@
 //! assert_eq!(cluster.indications(0), [Leads(2.into()), Leads(1.into())]);
 //! ```
 //!
-//! **Guarantees** eventual leadership. With a [perfect](crate::detector::ping) detector, a leader is replaced only
-//! after it crashes, so there is at most one at a time. Neither holds with an [eventually
-//! perfect](crate::detector::eventually_perfect) detector.
+//! **Guarantees**:
+//!
+//! - `at most one leader at a time`: with a [perfect](crate::detector::ping) detector, no two live processes consider
+//!   themselves the leader.
+//! - `a leader is replaced only after it crashes`: with a perfect detector, no process abandons a live leader.
+//! - `eventual leadership`: eventually all live processes name the same live leader.
+//!
+//! The first follows from the second. Neither holds with an [eventually perfect](crate::detector::eventually_perfect)
+//! detector.
 //!
 //! **Model**: crash-stop processes, and the model of the underlying failure detector.
 //!

@@ -17,7 +17,11 @@
 //! assert_eq!(cluster.indications(0), [Leads(2.into()), Leads(1.into())]);
 //! ```
 //!
-//! **Guarantees** eventual leadership and at most one leader at a time. A leader is replaced only after it crashes.
+//! **Guarantees**:
+//!
+//! - `at most one leader at a time`: no two live processes consider themselves the leader.
+//! - `a leader is replaced only after it crashes`: no process abandons a live leader.
+//! - `eventual leadership`: eventually all live processes name the same live leader.
 //!
 //! **Model**: crash-stop processes, links that do not lose messages, and the model of the
 //! [detector](crate::detector::ping). The ring is in ID order: a process's successor is the next higher ID that is not

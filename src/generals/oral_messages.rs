@@ -17,8 +17,11 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! **Guarantees** agreement, validity and termination with f traitors among more than 3f generals, in the [synchronous
-//! model](super) of the parent module.
+//! **Guarantees**, with f traitors among more than 3f generals, in the [synchronous model](super) of the parent module:
+//!
+//! - `agreement`: all loyal generals obey the same order, and each obeys only once.
+//! - `validity`: if the commander is loyal, all loyal generals obey the commander's order.
+//! - `termination`: every loyal general obeys after f+1 rounds of messages.
 //!
 //! **Faults**: crash, Byzantine, reordering.
 //!

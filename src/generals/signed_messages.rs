@@ -17,8 +17,12 @@
 //! assert_eq!(cluster.indications(1), [Obey("attack")]);
 //! ```
 //!
-//! **Guarantees** agreement, validity and termination with f traitors among any number of generals, in the [synchronous
-//! model](super) of the parent module.
+//! **Guarantees**, with f traitors among any number of generals, in the [synchronous model](super) of the parent
+//! module:
+//!
+//! - `agreement`: all loyal generals obey the same order, and each obeys only once.
+//! - `validity`: if the commander is loyal, all loyal generals obey the commander's order.
+//! - `termination`: every loyal general obeys after f+1 rounds of messages.
 //!
 //! **Faults**: crash, Byzantine, reordering.
 //!

@@ -20,8 +20,11 @@
 //! The interface is that of [broadcast](crate::broadcast): a general proposes by broadcasting the plan, and attacks by
 //! delivering it. "Both attack or neither does" is then the agreement property.
 //!
-//! **Guarantees** that a general attacks only on a proposed plan, and once per proposal. If no message is lost and no
-//! process crashes, all generals attack.
+//! **Guarantees**:
+//!
+//! - `no creation`: a general attacks only on a proposed plan.
+//! - `no duplication`: a general attacks at most once per proposal.
+//! - `validity`: if no message is lost and no process crashes, all generals attack.
 //!
 //! **Model**: asynchronous crash-stop processes; links that do not duplicate messages.
 //!

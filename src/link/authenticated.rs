@@ -21,10 +21,14 @@
 //! assert_eq!(cluster.indications(0), [Deliver { from: 1.into(), message: 7 }]);
 //! ```
 //!
-//! **Guarantees** no creation (authenticity): a message is delivered only if the claimed sender sent it to this
-//! receiver. The layer preserves the reliable delivery of the links below. It does not prevent replay; put
-//! [`deduplication`](super::deduplication) on top of it for that. With `deduplication` below it, the sequence numbers
-//! would not be authenticated.
+//! **Guarantees**:
+//!
+//! - `no creation`: a message is delivered only if the claimed sender sent it to this receiver (authenticity).
+//! - `reliable delivery`: a message from a correct process to a correct process is eventually delivered, provided that
+//!   the links below guarantee this.
+//!
+//! The layer does not prevent replay; put [`deduplication`](super::deduplication) on top of it for that. With
+//! `deduplication` below it, the sequence numbers would not be authenticated.
 //!
 //! **Model**: that of the links below, on which an adversary can read every message and inject messages under any
 //! sender's name. Each pair of processes shares a secret key, and a MAC cannot be forged without it.

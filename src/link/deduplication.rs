@@ -14,8 +14,12 @@
 //! assert_eq!(cluster.indications(1), [Deliver { from: 0.into(), message: "tea" }]);
 //! ```
 //!
-//! **Guarantees** no duplication: each message is delivered at most once. The layer preserves the reliable delivery and
-//! no creation of the links below.
+//! **Guarantees**:
+//!
+//! - `no duplication`: each message is delivered at most once.
+//! - `no creation`: a message is delivered only if its sender sent it, provided that the links below guarantee this.
+//! - `reliable delivery`: a message from a correct process to a correct process is eventually delivered, provided that
+//!   the links below guarantee this.
 //!
 //! **Model**: crash-stop processes, and the model of the links below. A restarted process would number its messages
 //! from 0 again, and its peers would drop them as duplicates. [Perfect links](super::perfect) tolerate restarts, and

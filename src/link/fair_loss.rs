@@ -17,8 +17,14 @@
 //! assert_eq!(cluster.indications(1), [Deliver { from: 0.into(), message: "coffee" }]);
 //! ```
 //!
-//! **Guarantees** no creation. The other properties are those of the network: reliable delivery if it loses nothing, no
-//! duplication if it duplicates nothing, and FIFO order if it does not reorder.
+//! **Guarantees**:
+//!
+//! - `no creation`: a message is delivered only if its sender sent it.
+//! - `reliable delivery`: if the network loses nothing, a message from a correct process to a correct process is
+//!   eventually delivered.
+//! - `no duplication`: if the network duplicates nothing, a message is delivered at most once.
+//! - `FIFO order`: if the network does not reorder, the messages of one sender are delivered in the order in which they
+//!   were sent.
 //!
 //! **Model**: any processes and any network. Retransmission is up to the user of the links.
 //!

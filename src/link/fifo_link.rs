@@ -15,10 +15,18 @@
 //! assert!(cluster.indications(1).iter().map(|delivery| delivery.message).eq(["first", "second"]));
 //! ```
 //!
-//! **Guarantees** those of [perfect links](super::perfect), and FIFO order: each incarnation of a receiver delivers
-//! messages in the order in which they were sent, and those of one incarnation of the sender before those of the next.
-//! It skips only messages that an earlier incarnation of the receiver has acknowledged, and messages lost in a crash of
-//! the sender. Such a crash can lose a suffix of the incarnation's messages, but never leaves a gap.
+//! **Guarantees**:
+//!
+//! - `FIFO order`: each incarnation of a receiver delivers messages in the order in which they were sent, and those of
+//!   one incarnation of the sender before those of the next.
+//! - `no duplication`: each incarnation of the receiver delivers a message at most once.
+//! - `no creation`: a message is delivered only if its sender sent it.
+//! - `reliable delivery`: a message from a correct process to a correct process is eventually delivered. A receiver
+//!   skips only messages that an earlier incarnation of it has acknowledged, and messages lost in a crash of the
+//!   sender.
+//! - `a crash of the sender leaves no gap`: such a crash can lose only a suffix of the incarnation's messages.
+//!
+//! No duplication, no creation and reliable delivery are the guarantees of [perfect links](super::perfect).
 //!
 //! **Model**: that of perfect links. Without restarts, these are the usual FIFO links. A receiver that recovers resumes
 //! at the first message whose acknowledgement the sender has not received, or at an older one of which the network

@@ -16,9 +16,13 @@
 //! assert!(matches!(cluster.indications(1)[..], [Opened::Accepted { .. }]));
 //! ```
 //!
-//! **Guarantees.** A process accepts a connection only after the initiator has opened it, and accepts it at most once.
-//! A requested connection eventually opens at both ends, unless one of the two processes crashes or the initiator
-//! requests a new one.
+//! **Guarantees**:
+//!
+//! - `an accepted connection was opened by its initiator`: a process accepts a connection only after the initiator has
+//!   opened it.
+//! - `a connection request is accepted at most once`: this includes a request that the network duplicates.
+//! - `requested connections are open at both ends`: a requested connection eventually opens at both ends, unless one of
+//!   the two processes crashes or the initiator requests a new one.
 //!
 //! **Model**: asynchronous crash-recovery processes and fair-loss links, which may lose, duplicate and reorder
 //! messages, but eventually deliver a message that is retransmitted forever. If a process crashes while it opens a

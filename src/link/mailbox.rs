@@ -18,8 +18,14 @@
 //! assert_eq!(cluster.indications(1), [Deliver { from: 0.into(), message: "tea" }]);
 //! ```
 //!
-//! **Guarantees** reliable delivery, no duplication, no creation and FIFO order, as long as the cells respond. A
-//! message that has reached its cell is delivered even if its sender crashes.
+//! **Guarantees**, as long as the cells respond:
+//!
+//! - `no duplication`: a message is delivered at most once.
+//! - `no creation`: a message is delivered only if its sender sent it.
+//! - `FIFO order`: the messages of one sender are delivered in the order in which they were sent.
+//! - `reliable delivery`: a message from a correct process to a correct process is eventually delivered.
+//! - `every message in a cell is delivered`: a message that has reached its cell is delivered even if its sender
+//!   crashes.
 //!
 //! **Model**: crash-stop processes; atomic [cells](crate::shared_memory), keyed by sender and receiver.
 //!

@@ -16,15 +16,18 @@
 //! assert_eq!(cluster.indications(0), [Answer::Returned { number: 1, output: 105 }]);
 //! ```
 //!
-//! **Guarantees** depend on the call semantics:
+//! **Guarantees**, which depend on the call semantics:
 //!
-//! - [At most once](Rpc::at_most_once): the command is applied once or not at all. The caller gets the output, or
-//!   learns that the outcome is unknown.
-//! - [At least once](Rpc::at_least_once): the command is applied one or more times. The caller gets the output of one
-//!   of these executions.
-//! - [Exactly once](Rpc::exactly_once): the command is applied once, and the caller gets the output.
+//! - `at-most-once execution`: a command that is called [at most once](Rpc::at_most_once) or
+//!   [exactly once](Rpc::exactly_once) is never applied twice. One that is called [at least once](Rpc::at_least_once)
+//!   may be.
+//! - `a call that returned was executed`: if the caller gets an output, the command was applied one or more times.
+//! - `a call gets one response, with its own output`: the caller gets the output of one execution of its command. Under
+//!   at-most-once semantics, it may instead learn that the outcome is unknown.
+//! - `every call gets a response`: under at-least-once and exactly-once semantics, the command is applied and the
+//!   caller gets the output, if both processes are up long enough. The callee may crash, and the call resumes when it
+//!   recovers.
 //!
-//! The last two need both processes to be up long enough. The callee may crash, and the call resumes when it recovers.
 //! A caller that crashes gets no result for its pending calls. Each of them was applied at most once, or any number of
 //! times under at-least-once semantics.
 //!

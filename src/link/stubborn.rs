@@ -14,8 +14,12 @@
 //! assert!(cluster.indications(1).len() > 1);
 //! ```
 //!
-//! **Guarantees** stubborn delivery: a message from a correct process to a correct process is delivered infinitely
-//! often. No creation.
+//! **Guarantees**:
+//!
+//! - `no creation`: a message is delivered only if its sender sent it.
+//! - `message 1 is redelivered`, `message 2 is redelivered`: a message from a correct process to a correct process is
+//!   delivered infinitely often (stubborn delivery), whether it is the sender's first message or a later one.
+//! - `reliable delivery`: in particular, such a message is eventually delivered.
 //!
 //! **Model**: processes that crash and may restart, which ends their retransmissions; fair-loss links, which may lose,
 //! duplicate and reorder messages, but eventually deliver a message that is retransmitted forever.

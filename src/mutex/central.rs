@@ -16,8 +16,12 @@
 //! assert!(matches!(cluster.indications(2)[..], [Indication::Entered { .. }]));
 //! ```
 //!
-//! **Guarantees** mutual exclusion and increasing fencing tokens. If the server stays up and every holder leaves,
-//! requests are granted in the order in which they reach the server.
+//! **Guarantees**:
+//!
+//! - `mutual exclusion`: at most one process is in the critical section.
+//! - `fencing tokens increase`: each entry into the critical section has a larger token than the one before.
+//! - `starvation freedom`: if the server stays up and every holder leaves, every request is granted.
+//! - `a waiting process is not overtaken`: requests are granted in the order in which they reach the server.
 //!
 //! **Model**: asynchronous crash-stop processes and reliable links, which may reorder messages but not lose or
 //! duplicate them. On other networks, use `linked(Central::new(), PerfectLinks::new())`. No further request is granted

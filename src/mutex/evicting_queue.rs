@@ -20,11 +20,19 @@
 //! assert!(matches!(cluster.indications(2)[..], [Indication::Entered { .. }]));
 //! ```
 //!
-//! **Guarantees** mutual exclusion and increasing fencing tokens, given a perfect failure detector. If the underlying
-//! broadcast also keeps delivering and every holder leaves or crashes, requests are granted in the total order. An
-//! entry's token is the position of its request in that order. A falsely suspected holder and its successor may both be
-//! in the critical section until the former learns of its eviction. The successor has the larger token, so the
-//! protected resource must reject any token smaller than one it has seen.
+//! **Guarantees**, given a perfect failure detector:
+//!
+//! - `mutual exclusion`: at most one process is in the critical section.
+//! - `fencing tokens increase`: each entry into the critical section has a larger token than the one before.
+//! - `starvation freedom`: if the underlying broadcast keeps delivering and every holder leaves or crashes, every
+//!   request is granted.
+//! - `requests are granted in the total order`: this is the order in which the broadcast delivers them.
+//! - `a token is the position of its request`: an entry's fencing token is the position of its request in the total
+//!   order.
+//!
+//! A falsely suspected holder and its successor may both be in the critical section until the former learns of its
+//! eviction. The successor has the larger token, so the protected resource must reject any token smaller than one it
+//! has seen.
 //!
 //! **Model**: crash-stop processes, and the models of the failure detector and of the underlying broadcast, which must
 //! provide total order.

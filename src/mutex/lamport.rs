@@ -17,9 +17,15 @@
 //! assert!(matches!(cluster.indications(2)[..], [Indication::Entered { .. }]));
 //! ```
 //!
-//! **Guarantees** mutual exclusion and increasing fencing tokens. If no process crashes and every holder leaves,
-//! requests are granted in timestamp order, so a request that happened before another is granted first. Only the
-//! algorithm's own messages count for happened-before: it cannot see those that the applications exchange.
+//! **Guarantees**:
+//!
+//! - `mutual exclusion`: at most one process is in the critical section.
+//! - `fencing tokens increase`: each entry into the critical section has a larger token than the one before.
+//! - `starvation freedom`: if no process crashes and every holder leaves, every request is granted.
+//! - `timestamp order`: requests are granted in the order of their timestamps.
+//! - `happened-before order`: a request that happened before another is granted first.
+//!
+//! Only the algorithm's own messages count for happened-before: it cannot see those that the applications exchange.
 //!
 //! **Model**: asynchronous processes and reliable FIFO links, which do not lose or duplicate messages. On other
 //! networks, use `linked(Lamport::new(n), PerfectLinks::new().in_order())`. If links reorder, an acknowledgment can

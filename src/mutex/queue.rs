@@ -17,9 +17,15 @@
 //! assert!(matches!(cluster.indications(2)[..], [Indication::Entered { .. }]));
 //! ```
 //!
-//! **Guarantees** mutual exclusion and increasing fencing tokens. An entry's token is the position of its request in
-//! the total order. If the underlying broadcast keeps delivering and every holder leaves, requests are granted in that
-//! order.
+//! **Guarantees**:
+//!
+//! - `mutual exclusion`: at most one process is in the critical section.
+//! - `fencing tokens increase`: each entry into the critical section has a larger token than the one before.
+//! - `starvation freedom`: if the underlying broadcast keeps delivering and every holder leaves, every request is
+//!   granted.
+//! - `requests are granted in the total order`: this is the order in which the broadcast delivers them.
+//! - `a token is the position of its request`: an entry's fencing token is the position of its request in the total
+//!   order.
 //!
 //! **Model**: crash-stop processes, and the model of the underlying broadcast, which must provide total order. A
 //! process that crashes while holding or waiting for the lock blocks all later requests.

@@ -15,8 +15,12 @@
 //! assert_eq!(cluster.indications(2), []);
 //! ```
 //!
-//! **Guarantees** mutual exclusion and increasing fencing tokens. If no process crashes and every holder leaves,
-//! requests are granted in ring order.
+//! **Guarantees**:
+//!
+//! - `mutual exclusion`: at most one process is in the critical section.
+//! - `fencing tokens increase`: each entry into the critical section has a larger token than the one before.
+//! - `starvation freedom`: if no process crashes and every holder leaves, every request is granted.
+//! - `a waiting process is not overtaken`, `the token follows the ring`: requests are granted in ring order.
 //!
 //! **Model**: asynchronous crash-stop processes and reliable links, which may reorder messages but not lose or
 //! duplicate them. On other networks, use `linked(Token::new(n), PerfectLinks::new())`. The token is lost if it is held

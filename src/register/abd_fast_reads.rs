@@ -15,8 +15,14 @@
 //! assert_eq!(cluster.indications(4), [Indication::Value { number: 2, value: Some("tea") }]);
 //! ```
 //!
-//! **Guarantees** and **model**: as for atomic ABD. If an announcement is lost in the network or in a crash, a read may
-//! take an extra round trip.
+//! **Guarantees**:
+//!
+//! - `atomicity`: reads and writes are always atomic.
+//! - `termination`: every operation of a process that stays up completes, provided that a read quorum and a write
+//!   quorum stay up and their messages arrive.
+//!
+//! **Model**: as for atomic ABD. If an announcement is lost in the network or in a crash, a read may take an extra
+//! round trip.
 //!
 //! **Faults**: crash, restart, duplication, reordering.
 //!

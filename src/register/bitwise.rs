@@ -13,9 +13,13 @@
 //! assert_eq!(cluster.indications(1), [Indication::Value { number: 2, value: Some(42) }]);
 //! ```
 //!
-//! **Guarantees** a safe register with one writer: a read that overlaps no write returns the last value written.
-//! Operations complete as long as the cells respond. The register is not regular, even on atomic cells: a read that
-//! overlaps a write can combine old and new bits into a value that was never written.
+//! **Guarantees**:
+//!
+//! - `safeness`: the register has one writer, and a read that overlaps no write returns the last value written.
+//! - `termination`: operations complete as long as the cells respond.
+//!
+//! The register is not regular, even on atomic cells: a read that overlaps a write can combine old and new bits into a
+//! value that was never written.
 //!
 //! **Model**: crash-stop processes; [cells](crate::shared_memory), keyed by the position of their bit.
 //!

@@ -15,7 +15,10 @@
 //! assert_eq!(cluster.indications(1)[1], Indication::Value { number: 3, value: Some("tea") });
 //! ```
 //!
-//! **Guarantees** an atomic register that every process may write. Operations complete as long as no process crashes.
+//! **Guarantees**:
+//!
+//! - `atomicity`: the register is atomic, and every process may write it.
+//! - `termination`: operations complete as long as no process crashes.
 //!
 //! **Model**: asynchronous crash-stop processes; FIFO links. All processes must use the same primary, which never
 //! changes.

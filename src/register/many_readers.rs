@@ -20,7 +20,10 @@
 //! incoming cells. Before an operation completes, it writes its version to all outgoing cells, so that no later read
 //! returns an older one.
 //!
-//! **Guarantees** that reads and writes are atomic, and that they complete as long as the cells respond.
+//! **Guarantees**:
+//!
+//! - `atomicity`: reads and writes are atomic.
+//! - `termination`: operations complete as long as the cells respond.
 //!
 //! **Model**: crash-stop processes; atomic [cells](crate::shared_memory), keyed by the pair of writer and reader.
 //!

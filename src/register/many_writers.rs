@@ -19,7 +19,10 @@
 //! Every operation reads the cells of all writers. A read returns the latest version; a write stores a newer version in
 //! the writer's own cell.
 //!
-//! **Guarantees** that reads and writes are atomic, and that they complete as long as the cells respond.
+//! **Guarantees**:
+//!
+//! - `atomicity`: reads and writes are atomic.
+//! - `termination`: operations complete as long as the cells respond.
 //!
 //! **Model**: crash-stop processes; atomic [cells](crate::shared_memory), keyed by their writer.
 //!

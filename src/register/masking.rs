@@ -18,8 +18,11 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! **Guarantees** that a read by a correct process returns the last written value if it overlaps no write. A read that
-//! overlaps a write returns some value that was written, or no value. All operations of correct processes complete.
+//! **Guarantees**:
+//!
+//! - `safeness`: a read by a correct process returns the last written value if it overlaps no write.
+//! - `no creation`: a read that overlaps a write returns some value that was written, or no value.
+//! - `termination`: all operations of correct processes complete.
 //!
 //! **Model**: as for ABD, with authenticated links. Up to f of n > 4f processes may be Byzantine, but the writer must
 //! not be.

@@ -14,8 +14,12 @@
 //! assert_eq!(cluster.indications(2), [Indication::Value { number: 2, value: Some("tea") }]);
 //! ```
 //!
-//! **Guarantees** an atomic register that every process may write. Operations complete as long as no process crashes:
-//! locks are always acquired in order of process ID, so there is no deadlock.
+//! **Guarantees**:
+//!
+//! - `atomicity`: the register is atomic, and every process may write it.
+//! - `termination`: operations complete as long as no process crashes.
+//!
+//! Locks are always acquired in order of process ID, so there is no deadlock.
 //!
 //! **Model**: asynchronous crash-stop processes; perfect links. A process that crashes while holding a lock blocks the
 //! others.

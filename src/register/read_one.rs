@@ -17,7 +17,10 @@
 //! assert_eq!(cluster.indications(2), [Indication::Value { number: 2, value: Some("tea") }]);
 //! ```
 //!
-//! **Guarantees** a single-writer regular register whose operations complete regardless of how many processes crash.
+//! **Guarantees**:
+//!
+//! - `regularity`: the register is regular, and has a single writer.
+//! - `termination`: operations complete regardless of how many processes crash.
 //!
 //! **Model**: fail-stop, that is, crash-stop processes, perfect links and a perfect failure detector. Once a process
 //! has been suspected, writes never wait for it again, so after a false suspicion its reads may be stale.

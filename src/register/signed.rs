@@ -21,7 +21,10 @@
 //! A Byzantine process can only withhold a version or report a stale one. Any two quorums share a correct process,
 //! which reports the latest version.
 //!
-//! **Guarantees** that the reads and writes of correct processes are regular, and that they complete.
+//! **Guarantees**:
+//!
+//! - `regularity`: the reads and writes of correct processes are regular.
+//! - `termination`: the operations of correct processes complete.
 //!
 //! **Model**: as for ABD, with authenticated links. Up to f of n > 3f processes may be Byzantine, but the writer must
 //! not be.

@@ -18,8 +18,10 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! **Guarantees** a linearizable state machine that tolerates the crash of all members but one. Requests get a response
-//! in any view whose members are all up.
+//! **Guarantees**:
+//!
+//! - `atomicity`: the state machine is linearizable, and tolerates the crash of all members but one.
+//! - `termination`: requests get a response in any view whose members are all up.
 //!
 //! **Model**: that of [primary-backup replication](super::primary_backup), whose client and view change it shares.
 //!

@@ -19,9 +19,14 @@
 //! assert!((0..3).all(|id| cluster.indications(id)[1].payload == "ab"));
 //! ```
 //!
-//! **Guarantees** that each delivered command is applied exactly once, in delivery order. Over total order broadcast,
-//! the commands applied by one replica are a prefix of those applied by another, or the reverse. Over a weaker
-//! broadcast, convergence depends on the state machine; see [the family's table](super).
+//! **Guarantees**:
+//!
+//! - `the replicas have the same outputs in the same order`: a replica applies commands in delivery order. Over total
+//!   order broadcast, the commands applied by one replica are a prefix of those applied by another, or the reverse.
+//! - `every command has an output at every replica`: each delivered command is applied exactly once.
+//! - `replicas converge`: over total order broadcast, replicas that have applied all commands have the same state.
+//!
+//! Over a weaker broadcast, convergence depends on the state machine; see [the family's table](super).
 //!
 //! **Model**: that of the broadcast below. A restarted process rebuilds its replica if the broadcast delivers
 //! everything again, as [`raft_broadcast`](crate::broadcast::raft_broadcast) does.

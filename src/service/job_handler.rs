@@ -14,8 +14,12 @@
 //! assert_eq!(cluster.indications(0), [Indication::Confirmed(1), Indication::Refused(2), Indication::Processed(1, 3)]);
 //! ```
 //!
-//! **Guarantees** that each job is confirmed or refused at once, and that a confirmed job is processed exactly once
-//! unless the process crashes. The synchronous handler confirms only jobs that it has processed.
+//! **Guarantees**:
+//!
+//! - `each job is confirmed or refused at once`: the response comes in the step that submits the job.
+//! - `only accepted jobs are processed, once and in order`: no job is processed twice, and no refused job at all.
+//! - `every confirmed job is processed`: the asynchronous handler eventually processes it, unless the process crashes.
+//!   The synchronous handler confirms only jobs that it has processed.
 //!
 //! **Model**: one process, which may crash and restart. A crash loses the buffer.
 //!

@@ -22,8 +22,11 @@
 //! starving a scan, each update first performs a scan of its own, and writes the resulting view along with its value. A
 //! scan that sees the same writer update twice returns that writer's view, which was taken during the scan.
 //!
-//! **Guarantees** that updates and scans are linearizable and wait-free: they complete regardless of what other
-//! processes do, as long as the cells respond.
+//! **Guarantees**:
+//!
+//! - `atomicity`: updates and scans are linearizable.
+//! - `termination`: updates and scans are wait-free. They complete regardless of what other processes do, as long as
+//!   the cells respond.
 //!
 //! **Model**: crash-stop processes; one atomic register per writer, keyed by the writer's ID.
 //!

@@ -19,8 +19,12 @@
 //! assert_eq!(cluster.indications(2)[0].what, Indication::Value { number: 3, value: Some(8) });
 //! ```
 //!
-//! **Guarantees** that the variables of the page are atomic registers. Accesses complete as long as no process crashes;
-//! if the owner crashes, its writes are lost.
+//! **Guarantees**:
+//!
+//! - `atomicity`: the variables of the page are atomic registers.
+//! - `termination`: accesses complete as long as no process crashes.
+//!
+//! If the owner crashes, its writes are lost.
 //!
 //! **Model**: asynchronous crash-stop processes; perfect links. All processes must use the same manager, which never
 //! changes.

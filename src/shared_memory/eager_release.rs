@@ -15,10 +15,18 @@
 //! assert_eq!(cluster.indications(1)[0].result, Ok(Some("tea"))); // The release has sent the write.
 //! ```
 //!
-//! **Guarantees** the [properties of release consistency](super::release), so programs without data races are
-//! sequentially consistent. A write is visible everywhere once the next release of its process has completed. Requests
-//! complete as long as no process crashes. After a data race on a word, the copies of that word may differ, and a write
-//! that leaves the local copy unchanged does not repair them.
+//! **Guarantees**, which include the [properties of release consistency](super::release):
+//!
+//! - `release consistency`: a read returns no value that a write which happens before the read has overwritten.
+//! - `mutual exclusion`: at most one process holds a lock.
+//! - `sequential consistency without races`: programs without data races are sequentially consistent.
+//! - `termination`: as long as no process crashes, every request gets a response, if holders release their locks and
+//!   the program has no deadlock.
+//! - `released writes reach every process`: a write is visible everywhere once the next release of its process has
+//!   completed.
+//!
+//! After a data race on a word, the copies of that word may differ, and a write that leaves the local copy unchanged
+//! does not repair them.
 //!
 //! **Model**: asynchronous crash-stop processes; perfect links.
 //!

@@ -14,8 +14,12 @@
 //! assert_eq!([cluster.indications(1), cluster.indications(2)], [[false], [true]]); // Only one finds the flag clear.
 //! ```
 //!
-//! **Guarantees** that the object is linearizable: a request takes effect when the owner receives it. Requests get a
-//! response as long as the owner is up. A process may have several pending requests.
+//! **Guarantees**:
+//!
+//! - `atomicity`: the object is linearizable. A request takes effect when the owner receives it.
+//! - `termination`: requests get a response as long as the owner is up.
+//!
+//! A process may have several pending requests.
 //!
 //! **Model**: asynchronous crash-stop processes; perfect links. For crash-recovery processes or lossy links, see
 //! [`rpc`](crate::link::rpc).

@@ -17,8 +17,11 @@
 //! assert_eq!(under_way.len(), 1);
 //! ```
 //!
-//! **Guarantees** consistency and completeness. Snapshots are transparent to the wrapped actor, whose behavior does not
-//! change.
+//! **Guarantees**:
+//!
+//! - `consistency`: the recorded states and in-flight messages form a global state that the system could have been in.
+//! - `completeness`: once a process starts a snapshot, every process records its part.
+//! - `transparency`: snapshots are transparent to the wrapped actor, whose behavior does not change.
 //!
 //! **Model**: reliable FIFO links, which neither lose, duplicate nor reorder messages. Use `FairLossLinks` if the
 //! network provides this, and `PerfectLinks::new().in_order()` otherwise. Processes must not crash: a snapshot waits

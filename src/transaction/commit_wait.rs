@@ -19,8 +19,13 @@
 //! assert!(cluster.indications(0).contains(&committed));
 //! ```
 //!
-//! **Guarantees** strict serializability; and that a transaction that starts after a writing transaction has ended gets
-//! a larger timestamp, even if no message connects the two. A transaction that writes must stay on one shard.
+//! **Guarantees**:
+//!
+//! - `strict serializability`: committed transactions appear to run one at a time, in an order that respects real time.
+//! - `timestamps respect real time`: a transaction that starts after a writing transaction has ended gets a larger
+//!   timestamp, even if no message connects the two.
+//!
+//! A transaction that writes must stay on one shard.
 //!
 //! **Model**: crash-stop processes, and perfect links. [Readings](crate::time::clock) must contain the true time. The
 //! application must supply a new reading just before each transaction, and frequently otherwise, because responses wait

@@ -20,7 +20,12 @@
 //! assert_eq!(cluster.indications(1)[0].outcome, Err(Abort::Conflict)); // It aborts instead of waiting.
 //! ```
 //!
-//! **Guarantees** strict serializability in every execution. Two conflicting transactions can abort one another.
+//! **Guarantees**:
+//!
+//! - `strict serializability`: committed transactions appear to run one at a time, in an order that respects real time,
+//!   in every execution.
+//!
+//! Two conflicting transactions can abort one another.
 //!
 //! **Model**: that of [locking](super::two_phase_locking), whose layer [`Sharded`](super::two_phase_locking::Sharded)
 //! it shares.

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::num::NonZeroUsize;
 use std::sync::Barrier;
 use std::thread;
-use synod::check::Options;
+use synod::check::{Options, Verdict, check};
 use synod_models::{Algorithm, Explorable, Mutant};
-use synod_mutants::{algorithms, suite, with_mutant, wrong};
+use synod_mutants::{algorithms, head, suite, with_mutant, wrong};
 
 #[test]
 fn every_mutant_is_caught() {
@@ -30,6 +30,28 @@ fn every_mutant_is_caught() {
         }
     }
     assert!(others.is_empty(), "{} are not caught as pinned:\n{}", others.len(), others.join("\n"));
+}
+
+#[test]
+fn mutants_violate_the_further_properties_that_they_name() {
+    let mut others = Vec::new();
+    for algorithm in algorithms() {
+        for mutant in &algorithm.mutants {
+            // `every_mutant_is_caught` reports a mutant that cannot be made.
+            let Some(head) = head(algorithm.name, mutant.name) else { continue };
+            let Ok(system) = mutant.system() else { continue };
+            for property in head.further_properties() {
+                let place = format!("{}/{}", algorithm.name, mutant.name);
+                let report = check(system).only([property]).try_run().unwrap_or_else(|why| panic!("{place}: {why}"));
+                let found = report.property(property);
+                // A vacuous property counts as violated too, and so does a `finally` property after a panic.
+                if found.verdict != Verdict::Violated || found.steps.is_none() || report.panic.is_some() {
+                    others.push(format!("{place}: expected a counterexample to \"{property}\", but {report}"));
+                }
+            }
+        }
+    }
+    assert!(others.is_empty(), "{} are not violated:\n{}", others.len(), others.join("\n"));
 }
 
 #[test]

@@ -151,7 +151,7 @@ fn two_phase_commit() {
 
 #[test]
 fn paxos() {
-    let majorities = designs!(paxos [switched] Restarts, {
+    let majorities = designs!(paxos [switched, default_value_without_earlier_vote] Restarts, {
         assignments::paxos::grader(|n| Stack::new(Reproposing, copy::Paxos::new(Majority::new(n))))
     });
     let read_one = designs!(paxos [switched] Loss, {

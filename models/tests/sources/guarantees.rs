@@ -1,86 +1,124 @@
-//! Ties the guarantees in the headers to `guarantees.txt`, and that table to what stateright's web UI lists.
+//! Ties each guarantee in a header to a property, to a mutant that violates it, and to what stateright's web UI lists.
 
-use super::{first_file, read, verified};
+use super::head::Head;
+use super::patches::patches;
+use super::{first_file, generate, mutants, read, verified};
 use stateright::{Expectation, Model};
-use synod::system::{Kind, NO_PANIC};
+use std::path::Path;
+use synod::system::NO_PANIC;
 use synod_models::{Algorithm, Case, algorithms, guarantees, showcase};
 
-/// The properties that a header names in order to say that it does not guarantee them.
-const NOT_PROMISED: [(&str, &str); 2] = [("best_effort", "agreement"), ("eager", "uniform agreement")];
+const TABLE_INTRODUCTION: &str = "\
+# The properties that each algorithm's header lists as its guarantees. stateright's web UI lists them first.
+#
+# This file is generated: `SYNOD_WRITE=1 cargo test -p synod-models --test sources` rewrites it.
+";
 
-/// Returns the guarantees in an algorithm's header, as one line of lowercase text without markup.
-fn promised(algorithm: &Algorithm) -> String {
-    let source = read(&first_file(algorithm));
-    let header = source.lines().map_while(|line| line.strip_prefix("//!")).map(str::trim);
-    let mut lines = header.skip_while(|line| !line.starts_with("**Guarantees"));
-    let first = lines.next().unwrap_or_else(|| panic!("the header of {} states no guarantees", algorithm.name));
-    let rest = lines.take_while(|line| !line.starts_with("**") && !line.starts_with('#'));
-    let text = Vec::from_iter([first].into_iter().chain(rest)).join(" ");
-    let mut pieces = text.split("](");
-    let mut plain = pieces.next().unwrap_or_default().to_string();
-    for piece in pieces {
-        let (_target, after) = piece.split_once(')').expect("a link ends");
-        plain.push_str(after);
+/// Returns the properties that the list of guarantees in a source file's header names, in order.
+fn listed(source: &str) -> Result<Vec<String>, String> {
+    let header = Vec::from_iter(source.lines().map_while(|line| line.strip_prefix("//!")).map(str::trim)).join("\n");
+    let mut paragraphs = header.split("\n\n").skip_while(|paragraph| !paragraph.starts_with("**Guarantees**"));
+    paragraphs.next().ok_or("the header needs a paragraph that starts with \"**Guarantees**\"")?;
+    let list = paragraphs.next().and_then(|paragraph| paragraph.strip_prefix("- "));
+    let list = list.ok_or("a list must follow the paragraph \"**Guarantees**\", after an empty line")?;
+    if paragraphs.next().is_some_and(|paragraph| paragraph.starts_with("- ")) {
+        return Err("the list of guarantees must not contain an empty line".to_string());
     }
-    plain.replace(['[', ']', '*', '`'], "").to_lowercase()
+    let mut properties = Vec::new();
+    for entry in list.split("\n- ").map(|entry| entry.replace('\n', " ")) {
+        let malformed = || format!("the guarantee \"{entry}\" must read like \"`PROPERTY`, `PROPERTY`: what holds.\"");
+        let (names, _) = entry.strip_prefix('`').and_then(|rest| rest.split_once("`: ")).ok_or_else(malformed)?;
+        for name in names.split("`, `") {
+            if name.contains('`') {
+                return Err(malformed());
+            }
+            if properties.iter().any(|earlier| earlier == name) {
+                return Err(format!("the list of guarantees names `{name}` twice"));
+            }
+            properties.push(name.to_string());
+        }
+    }
+    Ok(properties)
+}
+
+/// Returns the properties that an algorithm's header guarantees.
+fn promised(algorithm: &Algorithm) -> Vec<String> {
+    let file = first_file(algorithm);
+    listed(&read(&file)).unwrap_or_else(|why| panic!("{}: {why}", file.display()))
 }
 
 fn checks(case: &Case, guarantee: &str) -> bool {
     !showcase::properties_for(&case.system, guarantee).is_empty()
 }
 
-#[test]
-fn the_table_has_one_section_for_each_algorithm() {
-    let mut sections = Vec::from_iter(guarantees::TABLE.lines().flat_map(guarantees::names));
-    let mut names = Vec::from_iter(algorithms().iter().map(|algorithm| algorithm.name));
-    sections.sort_unstable();
-    names.sort_unstable();
-    assert_eq!(sections, names);
-    assert!(names.iter().all(|name| !guarantees::of(name).is_empty()));
+/// Returns `true` if the mutant's header says that it violates the guarantee, which the test `caught` confirms.
+///
+/// The violation must be due to a bug in the algorithm. So the system must be verified without the mutant, and the
+/// mutant must leave the systems as they are.
+fn violates(algorithm: &Algorithm, diff: &Path, guarantee: &str) -> bool {
+    let text = read(diff);
+    let head = Head::read(&text).unwrap_or_else(|why| panic!("{}: {why}", diff.display()));
+    let Some(case) = verified(algorithm).find(|case| case.name == head.system) else { return false };
+    let names = showcase::properties_for(&case.system, guarantee);
+    let reused = head.source.map(|source| read(&diff.with_file_name(format!("{source}.diff")))).unwrap_or_default();
+    head.further_properties().chain([head.property]).any(|property| names.contains(&property))
+        && patches(&reused).chain(patches(&text)).all(|patch| patch.starts_with("--- src/"))
 }
 
 #[test]
-fn each_guarantee_in_the_table_is_in_the_header() {
-    let mut missing = Vec::new();
-    for algorithm in algorithms() {
-        let header = promised(&algorithm);
-        let quotations = guarantees::of(algorithm.name).into_iter().map(|guarantee| guarantee.quotation);
-        let absent = quotations.filter(|quotation| !header.contains(&quotation.to_lowercase()));
-        missing.extend(absent.map(|quotation| (algorithm.name, quotation)));
+fn a_list_of_guarantees_is_read_or_refused() {
+    let header = |list: &str| listed(&format!("//! **Guarantees**, if up:\n//!\n{list}//!\n//! Not `e`: no.\n"));
+    let list = "//! - `a, and b`: `x`: holds,\n//!   always.\n//! - `c`,\n//!   `d`: both hold.\n";
+    assert_eq!(header(list).unwrap(), ["a, and b", "c", "d"]);
+    for list in [
+        "//! Agreement.\n",
+        "//! - `a`: holds.\n//! - b holds.\n",
+        "//! - `a` and `b`: hold.\n",
+        "//! - `a`: holds.\n//! - `a`: holds.\n",
+        "//! - `a`: holds.\n//!\n//! - `b`: holds.\n",
+    ] {
+        assert!(header(list).is_err(), "{list}");
     }
-    assert!(missing.is_empty(), "models/guarantees.txt quotes words that the headers lack: {missing:?}");
+    assert!(listed("//! - `a`: holds.\n").is_err());
 }
 
 #[test]
-fn each_guarantee_in_the_table_is_a_property_of_a_verified_system() {
+fn the_table_of_guarantees_is_current() {
+    let section = |algorithm: &Algorithm| format!("\n[{}]\n{}\n", algorithm.name, promised(algorithm).join("\n"));
+    let sections = String::from_iter(algorithms().iter().map(section));
+    generate("models/guarantees.txt", &format!("{TABLE_INTRODUCTION}{sections}"));
+}
+
+#[test]
+fn each_guarantee_is_a_property_of_a_verified_system() {
     let mut unchecked = Vec::new();
     for algorithm in algorithms() {
-        for guarantee in guarantees::of(algorithm.name) {
-            if !verified(&algorithm).any(|case| checks(case, guarantee.property)) {
-                unchecked.push((algorithm.name, guarantee.property));
+        for guarantee in promised(&algorithm) {
+            if !verified(&algorithm).any(|case| checks(case, &guarantee)) {
+                unchecked.push(format!("{}: {guarantee}", algorithm.name));
             }
         }
     }
-    assert!(unchecked.is_empty(), "no verified system has these properties: {unchecked:?}");
+    assert!(unchecked.is_empty(), "no verified system has these properties: {unchecked:#?}");
 }
 
+/// A property that no bug violates may be too weak to check anything.
 #[test]
-fn each_property_that_a_header_names_as_a_guarantee_is_in_the_table() {
-    let mut omitted = Vec::new();
+fn each_guarantee_is_violated_by_a_mutant_of_its_algorithm() {
+    let mut missing = Vec::new();
     for algorithm in algorithms() {
-        let header = promised(&algorithm);
-        let table = guarantees::of(algorithm.name);
-        let properties = algorithm.systems.iter().flat_map(|case| case.system.properties());
-        for (name, _) in properties.filter(|(_, kind)| *kind != Kind::Sometimes) {
-            let name = name.trim_end_matches(" (liveness)");
-            // A name can be part of another, as "agreement" is of "uniform agreement".
-            let is_listed = table.iter().any(|it| it.property.contains(name) || it.quotation.contains(name));
-            if !is_listed && header.contains(&name.to_lowercase()) && !omitted.contains(&(algorithm.name, name)) {
-                omitted.push((algorithm.name, name));
+        let diffs = mutants(&algorithm);
+        for guarantee in promised(&algorithm) {
+            if !diffs.iter().any(|diff| violates(&algorithm, diff, &guarantee)) {
+                missing.push(format!("{}: {guarantee}", algorithm.name));
             }
         }
     }
-    assert_eq!(omitted, NOT_PROMISED, "add the others to models/guarantees.txt");
+    assert!(
+        missing.is_empty(),
+        "each of these needs a mutant that changes only src/, runs in a verified system, and names the property after \
+         \"Violates:\" or \"Also violates:\": {missing:#?}"
+    );
 }
 
 #[test]
@@ -89,21 +127,22 @@ fn stateright_s_ui_lists_the_guarantees_first_and_checks_the_main_one() {
     for algorithm in algorithms() {
         let case = showcase::of(&algorithm).unwrap();
         let table = guarantees::of(algorithm.name);
+        assert_eq!(table, promised(&algorithm), "rewrite models/guarantees.txt with SYNOD_WRITE=1, and test again");
         let mut listed = showcase::model(case, "").properties().into_iter().map(|property| property.name);
-        for name in table.iter().flat_map(|guarantee| showcase::properties_for(&case.system, guarantee.property)) {
+        for name in table.iter().flat_map(|guarantee| showcase::properties_for(&case.system, guarantee)) {
             let entry = listed.next().unwrap();
             let is_liveness = entry.starts_with("NOT CHECKED in this UI: ") && entry.ends_with(name);
             assert!(entry == name || is_liveness, "{} lists {entry:?} in place of {name:?}", algorithm.name);
         }
-        for guarantee in table.iter().filter(|guarantee| !checks(case, guarantee.property)) {
+        for guarantee in table.iter().filter(|guarantee| !checks(case, guarantee)) {
             let entry = listed.next().unwrap();
-            let note = format!("{}: NOT CHECKED here", guarantee.property);
+            let note = format!("{guarantee}: NOT CHECKED here");
             assert!(entry.starts_with(&note), "{} lists {entry:?} in place of {note:?}", algorithm.name);
             let (_, other) = entry.split_once(&format!(", but in {}/", algorithm.name)).expect(entry);
-            assert!(verified(&algorithm).any(|it| it.name == other && checks(it, guarantee.property)), "{entry}");
+            assert!(verified(&algorithm).any(|it| it.name == other && checks(it, guarantee)), "{entry}");
         }
-        if !checks(case, table[0].property) {
-            unchecked.push((algorithm.name, table[0].property));
+        if !checks(case, table[0]) {
+            unchecked.push((algorithm.name, table[0]));
         }
     }
     assert!(unchecked.is_empty(), "name a system in models/showcases.rs that checks these: {unchecked:?}");

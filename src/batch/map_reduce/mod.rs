@@ -25,10 +25,15 @@
 //! assert!(cluster.indications(0).contains(&Either::First(commit)));
 //! ```
 //!
-//! **Guarantees**, if map and reduce are deterministic: the output equals that of a sequential run, although a task may
-//! run several times. Each partition is committed once, and each job has one result. A job fails only if it is
-//! canceled, or one task has failed [`max_attempts`](Coordinator::max_attempts) times; a worker that always fails
-//! cannot cause that while a sound one is live. A job ends if the coordinator and one worker eventually stay up.
+//! **Guarantees**, if map and reduce are deterministic:
+//!
+//! - `the output equals that of a sequential run`: this holds although a task may run several times.
+//! - `each partition is committed once`: the output of only one attempt of a reduce task counts.
+//! - `each job has one result`: the coordinator never reports two different outcomes of a job.
+//! - `no job fails`: a job fails only if it is canceled, or one task has failed
+//!   [`max_attempts`](Coordinator::max_attempts) times. A worker that always fails cannot cause that while a sound one
+//!   is live.
+//! - `every job terminates`: a job ends if the coordinator and one worker eventually stay up.
 //!
 //! **Model**: asynchronous crash-recovery processes on fair-loss links. Any worker may be suspected falsely. A map's
 //! output is on its worker's disk and is lost with it. Splits and the output of reduces are in storage that all

@@ -19,9 +19,15 @@
 //! assert!(cluster.indications(1).contains(&Indication::Deliver(vec![Deliver { sender: 0.into(), payload: "tea" }])));
 //! ```
 //!
-//! **Guarantees** causal order, no creation, and no duplication within an incarnation. A process redelivers its updates
-//! after a restart. Every process that can reach it for long enough, directly or through others, delivers them too. A
-//! broadcast never waits for another process.
+//! **Guarantees**:
+//!
+//! - `no duplication, and causal order`: within an incarnation, a process delivers an update at most once, and only
+//!   after every update that happened before it.
+//! - `no creation`: an update that is delivered with sender s was broadcast by s.
+//! - `delivered updates survive a restart`: a process redelivers its updates after a restart.
+//! - `every update is eventually delivered`: if a process has an update, every process that can reach it for long
+//!   enough, directly or through others, delivers that update too.
+//! - `a broadcast never waits`: a process delivers its own update without waiting for another process.
 //!
 //! **Model**: a fixed set of asynchronous crash-recovery processes with stable storage, and fair-loss links. A process
 //! that has lost its storage must not rejoin under the same ID, because it would reuse sequence numbers.

@@ -13,8 +13,15 @@
 //! assert_eq!(cluster.indications(0), [Deliver { sender: 1.into(), payload: "tea" }]);
 //! ```
 //!
-//! **Guarantees** no duplication, no creation, total order, FIFO order and causal order. While a majority is up and has
-//! recovered, it also guarantees validity and uniform agreement.
+//! **Guarantees**:
+//!
+//! - `total order`: of the sequences that any two processes deliver, one is a prefix of the other.
+//! - `FIFO order, without duplicates`: a process delivers a message at most once, and only after all earlier messages
+//!   of the same sender.
+//! - `validity and uniform agreement`: while a majority is up and has recovered, every correct process delivers each
+//!   message that a correct process broadcasts, and each message that any process delivers.
+//! - `no creation`: a message that is delivered with sender s was broadcast by s.
+//! - `causal order`: a process delivers a message only after every message that happened before it.
 //!
 //! **After a restart** a replica delivers all messages again from the first. It counts as failed until a majority, not
 //! counting itself, has helped it recover. **If a majority restarts at once, the group stops forever**, rather than

@@ -15,10 +15,19 @@
 //! assert_eq!(cluster.indications(2), [Deliver { sender: 1.into(), payload: "tea" }]);
 //! ```
 //!
-//! **Guarantees** no duplication, no creation, total order, FIFO order and causal order. While a majority is up, it
-//! also guarantees validity and uniform agreement. Its proposals have *primary order*: a proposal is delivered only
-//! after all earlier ones of its epoch, and never after one of a later epoch. A leader proposes only once it has
-//! delivered all that will ever be delivered of earlier epochs (*primary integrity*).
+//! **Guarantees**:
+//!
+//! - `total order`: of the sequences that any two processes deliver, one is a prefix of the other.
+//! - `FIFO order, without duplicates`: a process delivers a message at most once, and only after all earlier messages
+//!   of the same sender.
+//! - `primary order`: a proposal is delivered only after all earlier ones of its epoch, and never after one of a later
+//!   epoch.
+//! - `validity and uniform agreement`: while a majority is up, every correct process delivers each message that a
+//!   correct process broadcasts, and each message that any process delivers.
+//! - `no creation`: a message that is delivered with sender s was broadcast by s.
+//! - `causal order`: a process delivers a message only after every message that happened before it.
+//! - `primary integrity`: a leader proposes only once it has delivered all that will ever be delivered of earlier
+//!   epochs.
 //!
 //! **After a restart** a process delivers all messages again from the first. Messages that it broadcast before the
 //! crash are lost if they had reached no other process.

@@ -20,9 +20,16 @@
 //! assert!(cluster.indications(1).contains(&Indication::Decided { transaction, decision: Decision::Abort }));
 //! ```
 //!
-//! **Guarantees** atomicity, validity and stability in every execution; a timeout that is too short may abort a
-//! transaction. As long as consensus terminates, every process that knows of a transaction decides it, even without the
-//! coordinator. Paxos needs a majority to terminate.
+//! **Guarantees**:
+//!
+//! - `atomicity`: no two processes decide differently, even if one of them crashes.
+//! - `validity`: commit is decided only if every participant has voted yes.
+//! - `stability`: a process never changes its decision.
+//! - `termination`: as long as consensus terminates, every process that knows of a transaction decides it, even without
+//!   the coordinator.
+//!
+//! Atomicity, validity and stability hold in every execution, but a timeout that is too short may abort a transaction.
+//! Paxos needs a majority to terminate.
 //!
 //! **Model**: that of the consensus module. On [Paxos](crate::consensus::paxos), processes crash and recover, and the
 //! network may lose, duplicate and reorder. The prepare request is sent once, so on plain links its loss aborts the

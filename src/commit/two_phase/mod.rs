@@ -20,10 +20,17 @@
 //! assert_eq!(cluster.indications(2)[1], Indication::Decided { transaction, decision: Decision::Commit });
 //! ```
 //!
-//! **Guarantees** atomicity, validity and stability in every execution; non-triviality; and that every process decides
-//! once the coordinator and all other crashed processes have been up again for long enough. The protocol blocks while
-//! the coordinator is down: a participant that has voted yes is *in doubt*. It can neither commit nor abort, so it
-//! keeps asking for the decision.
+//! **Guarantees**:
+//!
+//! - `atomicity`: no two processes decide differently, even if one of them crashes.
+//! - `validity`: commit is decided only if every participant has voted yes.
+//! - `stability`: a process never changes its decision.
+//! - `non-triviality`: if all participants vote yes, and nothing fails or times out, the decision is commit.
+//! - `termination`: every process decides once the coordinator and all other crashed processes have been up again for
+//!   long enough.
+//!
+//! Atomicity, validity and stability hold in every execution. The protocol blocks while the coordinator is down: a
+//! participant that has voted yes is *in doubt*. It can neither commit nor abort, so it keeps asking for the decision.
 //!
 //! **Model**: asynchronous crash-recovery processes with stable storage; a network that loses, duplicates and reorders
 //! messages, but does not forge them. Any number of processes may be down. Timing affects only the outcome: late votes

@@ -22,9 +22,14 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! **Guarantees** that all servers apply the same commands in the same order; that the proposals of a server are
-//! applied in order and at most once; and that commands and reads are linearizable. Every request gets a response once
-//! the system is stable and a read quorum and a write quorum are up.
+//! **Guarantees**:
+//!
+//! - `state machine safety, and no duplicate commands`: all servers apply the same commands in the same order, and each
+//!   proposal at most once.
+//! - `a server's commands are applied in order`: the proposals of a server are applied in the order in which it made
+//!   them.
+//! - `atomicity`: commands and reads are linearizable.
+//! - `every request gets a response`: this holds once the system is stable and a read quorum and a write quorum are up.
 //!
 //! **Model**: asynchronous crash-recovery processes with stable storage; a network that loses, duplicates and reorders
 //! messages. Liveness requires links that work in both directions: a leader that can send but not receive is not

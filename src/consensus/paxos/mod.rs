@@ -16,8 +16,15 @@
 //! assert_eq!(cluster.indications(2), [Decide("tea")]);
 //! ```
 //!
-//! **Guarantees** agreement, validity and integrity in every execution. It terminates once a single process starts
-//! ballots, gives each enough time, and can reach a read quorum and a write quorum.
+//! **Guarantees**:
+//!
+//! - `agreement`: no two processes decide different values.
+//! - `validity`: a decided value was proposed.
+//! - `integrity`: a process decides at most once.
+//! - `termination`: every correct process decides once a single process starts ballots, gives each enough time, and can
+//!   reach a read quorum and a write quorum.
+//!
+//! Agreement, validity and integrity hold in every execution.
 //!
 //! **Model**: asynchronous crash-recovery processes with stable storage; a network that loses, duplicates and reorders
 //! messages, but does not forge them. Any number of processes may be down; ballots succeed while a read quorum and a

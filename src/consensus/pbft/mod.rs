@@ -25,9 +25,13 @@
 //! sequence number to a batch of requests (pre-prepare). A quorum then confirms that it has seen the same assignment
 //! (prepare), and that it will carry it into later views (commit). A client accepts a result from f+1 replicas.
 //!
-//! **Guarantees** linearizability to correct clients: each command is applied once, in its client's order. Every
-//! request gets a response once message delays are bounded. [`Request::Propose`], [`Request::ProposeAll`] and
-//! [`Request::Read`] are supported.
+//! **Guarantees**, to correct clients:
+//!
+//! - `linearizability`: commands and reads are linearizable. Each command is applied once, in its client's order.
+//! - `agreement`: all correct replicas apply the same commands in the same order.
+//! - `every request gets a response`: this holds once message delays are bounded.
+//!
+//! [`Request::Propose`], [`Request::ProposeAll`] and [`Request::Read`] are supported.
 //!
 //! **Model**: n > 3f replicas, of which f may be Byzantine or down, and any number of Byzantine clients. The network
 //! loses, duplicates and reorders messages. Signatures cannot be forged, and digests do not collide. The state

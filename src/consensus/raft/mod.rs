@@ -40,19 +40,21 @@
 //!
 //! # Guarantees and costs
 //!
-//! **Guarantees** these safety properties in every execution, named as in Ongaro and Ousterhout's paper:
+//! **Guarantees**:
 //!
-//! | property | meaning |
-//! | --- | --- |
-//! | election safety | at most one leader is elected in a term |
-//! | leader append-only | a leader never overwrites or removes entries in its own log |
-//! | log matching | two logs that have an entry with the same index and term are identical up to that entry |
-//! | leader completeness | a committed entry is in the log of every leader of a later term |
-//! | state machine safety | no two servers apply different commands at the same index |
-//! | one vote per term | a server votes for at most one candidate in a term, even across crashes |
+//! - `election safety`: at most one leader is elected in a term.
+//! - `leader append-only`: a leader never overwrites or removes entries in its own log.
+//! - `log matching`: two logs that have an entry with the same index and term are identical up to that entry.
+//! - `leader completeness`: a committed entry is in the log of every leader of a later term.
+//! - `state machine safety`: no two servers apply different commands at the same index.
+//! - `one vote per term`: a server votes for at most one candidate in a term, even across crashes.
+//! - `acknowledged commands are applied, in order`: the proposals of a server are applied in order.
+//! - `no command is applied twice`: each proposal is applied at most once.
+//! - `every request gets a response`: a proposal is applied exactly once if its server stays up and a leader can reach
+//!   a majority for long enough.
 //!
-//! In addition, the proposals of a server are applied in order and at most once each. They are applied exactly once if
-//! that server stays up and a leader can reach a majority for long enough.
+//! All but the last are safety properties, which hold in every execution. The first five are named as in Ongaro and
+//! Ousterhout's paper.
 //!
 //! **Model**: crash-recovery processes with stable storage; a network that loses, duplicates and reorders messages, but
 //! does not forge them. Safety does not depend on timing. Liveness does: the message delay must be much shorter than

@@ -16,8 +16,18 @@
 //! assert!(matches!(cluster.indications(0).last(), Some(Indication::Value(2, counter)) if counter.get() == -2));
 //! ```
 //!
-//! **Guarantees** those of the type. An acknowledged edit survives crashes, and reaches every process that is reachable
-//! for long enough.
+//! **Guarantees**:
+//!
+//! - `convergence`: replicas that have seen the same edits have the same value, if the type guarantees this.
+//! - `removed values stay removed`: a replica contains nothing that an edit it has seen removed or replaced, if the
+//!   type guarantees this.
+//! - `no added element is lost`: a replica keeps what the edits it has seen added, unless one removed or replaced it,
+//!   if the type guarantees this.
+//! - `the durable state is saved`: an acknowledged edit survives crashes.
+//! - `all live replicas have seen the same edits`: an acknowledged edit reaches every process that is reachable for
+//!   long enough.
+//!
+//! Any other guarantee of the type carries over too.
 //!
 //! **Model**: asynchronous crash-recovery processes with stable storage; fair-loss links. A process that has lost its
 //! store must not rejoin under the same ID.

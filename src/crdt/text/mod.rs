@@ -16,9 +16,17 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! **Guarantees** convergence, that no character is lost or reappears, and agreement on their order. The characters of
-//! one edit stay together, and so does a word that one author types forward, letter by letter: a concurrent edit that
-//! has seen none of it goes before or after it. Words that are typed backward at the same place may be interleaved.
+//! **Guarantees**:
+//!
+//! - `convergence`: replicas that have seen the same edits have the same value.
+//! - `no added element is lost`: no character is lost.
+//! - `removed values stay removed`: no deleted character reappears.
+//! - `replicas agree on the order of elements`: each text always follows one total order of all characters ever typed.
+//! - `no interleaving`: a word that one author types forward, letter by letter, stays together. A concurrent edit that
+//!   has seen none of it goes before or after it.
+//! - `the characters of one edit stay together`: a concurrent edit goes before or after them.
+//!
+//! Words that are typed backward at the same place may be interleaved.
 //!
 //! **Model**: a broadcast in causal order, or [whole states](super::state_based). An index refers to the replica's text
 //! at the moment it handles the edit. An editor should therefore keep a [`Versioned`] text in its own thread, and pass

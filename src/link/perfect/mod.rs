@@ -16,9 +16,13 @@
 //! assert_eq!(cluster.indications(1), [Deliver { from: 0.into(), message: "tea" }]);
 //! ```
 //!
-//! **Guarantees** reliable delivery: a message from a correct process to a correct process is eventually delivered. No
-//! duplication: each incarnation of the receiver delivers a message at most once. No creation. Messages may be
-//! reordered, unless the links are made [`in_order`](PerfectLinks::in_order).
+//! **Guarantees**:
+//!
+//! - `no duplication`: each incarnation of the receiver delivers a message at most once.
+//! - `no creation`: a message is delivered only if its sender sent it.
+//! - `reliable delivery`: a message from a correct process to a correct process is eventually delivered.
+//!
+//! Messages may be reordered, unless the links are made [`in_order`](PerfectLinks::in_order).
 //!
 //! **Model**: asynchronous crash-stop or crash-recovery processes, and fair-loss links, which may lose, duplicate and
 //! reorder messages, but eventually deliver a message that is retransmitted forever. A crash has these effects:

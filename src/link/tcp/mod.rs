@@ -18,11 +18,16 @@
 //! assert!(matches!(cluster.indications(1)[1..], [Indication::Received(_, "tea"), Indication::PeerClosed(_)]));
 //! ```
 //!
-//! **Guarantees.** Each end receives a prefix of the messages that the other has sent, in order and once. It learns
-//! that the peer has closed only after all of the peer's messages. It reports the connection as closed only when both
-//! ends have closed it and the peer has received everything. Unless a process crashes, a connection opens, every
-//! message arrives, and a connection that both ends close is released at both. A connection is reset only if the peer
-//! has restarted, and no segment of one connection is accepted by another.
+//! **Guarantees**:
+//!
+//! - `an endpoint receives a prefix of its peer's stream`: each end receives the messages that the other has sent, in
+//!   order and once. No segment of one connection is accepted by another.
+//! - `the FIN follows all messages`: an end learns that the peer has closed only after all of the peer's messages.
+//! - `a graceful close loses no data`: an end reports the connection as closed only when both ends have closed it and
+//!   the peer has received everything.
+//! - `connections open, deliver and close`: unless a process crashes, a connection opens, every message arrives, and a
+//!   connection that both ends close is released at both.
+//! - `only a restart resets a connection`: a connection is reset only if the peer has restarted.
 //!
 //! **Model**: asynchronous crash-recovery processes and fair-loss links. A restart ends all connections of a process.
 //!

@@ -15,10 +15,14 @@
 //! assert_eq!(cluster.indications(2), [Indication::Value { number: 2, value: Some("tea") }]);
 //! ```
 //!
-//! **Guarantees** that reads and writes are always atomic ([`Abd::one_writer`], [`Abd::many_writers`]) or regular
-//! ([`Abd::regular`]). Every operation of a process that stays up completes, provided that a read quorum and a write
-//! quorum stay up and their messages arrive. An operation that is interrupted by a crash gets no response; an
-//! interrupted write may take effect later or never.
+//! **Guarantees**:
+//!
+//! - `atomicity`: with [`Abd::one_writer`] and [`Abd::many_writers`], reads and writes are always atomic.
+//! - `termination`: every operation of a process that stays up completes, provided that a read quorum and a write
+//!   quorum stay up and their messages arrive.
+//! - `regularity`: with [`Abd::regular`], reads and writes are always regular.
+//!
+//! An operation that is interrupted by a crash gets no response; an interrupted write may take effect later or never.
 //!
 //! **Model**: asynchronous crash-stop processes with perfect links, or crash-recovery processes with stable storage.
 //! Messages may be duplicated and reordered, but not forged. A lost message can block an operation, so over fair-loss

@@ -21,16 +21,22 @@
 //! node of the list stands in for an unreachable replica as a *fallback*, and keeps its writes as *hints*. Hinted
 //! handoff, read repair and Merkle anti-entropy bring replicas up to date. Gossip spreads joins and leaves.
 //!
-//! **Guarantees**
+//! **Guarantees**:
 //!
-//! - An acknowledged write is durable on W nodes. Only a write or delete whose client had read it replaces it.
-//! - Once faults and requests end, the replicas of a key converge, and no other node keeps the key or a hint for it.
-//! - With [strict](Dynamo::strict) quorums, R + W > N and a fixed membership, a read sees every completed write.
-//! - While members join and leave, such a read still does not report an existing key as absent, provided that its
-//!   contact node knows every change that the write knew, and that links are FIFO and lose none of the read's messages.
-//!   A former member that still has the key must not be silent for eight rounds of gossip, or it counts as shut down.
-//! - The ring has at least N members, also after concurrent changes.
-//! - Every request gets a response, unless its contact node crashes.
+//! - `an acknowledged write is on W nodes`: the write is durable on each of them.
+//! - `no acknowledged write is lost`: only a write or delete whose client had read it replaces it.
+//! - `a read sees every completed write`: this holds with [strict](Dynamo::strict) quorums, R + W > N and a fixed
+//!   membership.
+//! - `the replicas converge`: once faults and requests end, the replicas of a key converge, and no other node keeps the
+//!   key or a hint for it.
+//! - `every request gets a response`: this holds unless its contact node crashes.
+//! - `only the replicas of a key store it`: while the membership is fixed, any other node holds at most a hint for the
+//!   key.
+//! - `an existing key is not reported as absent`: with strict quorums and R + W > N, this also holds for a read while
+//!   members join and leave, provided that its contact node knows every change that the write knew, and that links are
+//!   FIFO and lose none of the read's messages. A former member that still has the key must not be silent for eight
+//!   rounds of gossip, or it counts as shut down.
+//! - `the ring has at least N members`: this also holds after concurrent changes.
 //!
 //! Reads are not linearizable. A put that the application repeats can be stored twice, so its value can reappear as a
 //! sibling after it was replaced.

@@ -24,14 +24,22 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! **Guarantees**: an acknowledged record append is present at least once, whole, at the same offset on every current
-//! replica. All replicas apply a chunk's mutations in one order. The master never hands out a stale replica. A chunk
-//! has at most one primary if the clocks are within their bounds; the other guarantees need no clock. Each change of
-//! the namespace takes effect at most once. Once faults end, operations complete and lost replicas are restored, if one
-//! current replica and enough servers remain.
+//! **Guarantees**:
 //!
-//! Not guaranteed: a file may contain duplicates and padding, a cached location may lead to a stale replica, and
-//! writes to several chunks have no common order.
+//! - `an acknowledged record is on every current replica`: an acknowledged record append is present at least once,
+//!   whole, at the same offset on every current replica.
+//! - `the replicas of a chunk are equal`: all replicas apply a chunk's mutations in one order.
+//! - `the master hands out no stale replica`: the locations that it gives a client are those of current replicas.
+//! - `a chunk has at most one primary with a correct clock`: a chunk has at most one primary if the clocks are within
+//!   their bounds. The other guarantees need no clock.
+//! - `all operations complete`: this holds once faults end, if one current replica and enough servers remain.
+//! - `each namespace change takes effect exactly once`: a change of the namespace never takes effect twice, even if its
+//!   request is repeated.
+//! - `lost replicas are restored, and stale ones deleted`: this holds once faults end, if one current replica and
+//!   enough servers remain.
+//!
+//! Not guaranteed: a file may contain duplicates and padding, a cached location may lead to a stale replica, and writes
+//! to several chunks have no common order.
 //!
 //! **Model**: asynchronous crash-recovery processes on lossy links. Any chunk server may be suspected falsely. A
 //! replica may be damaged, which its checksums reveal, and a disk may be full; the master replaces both kinds.

@@ -19,15 +19,21 @@
 //! assert!(matches!(cluster.indications(3)[0].inner(), Some(Indication::Entered { .. })));
 //! ```
 //!
-//! **Guarantees** that a group behaves as the actor does in one process that never crashes, on fair-loss links:
+//! **Guarantees**:
 //!
-//! - The actor starts once, without storage. All replicas apply the same inputs in the same order.
-//! - The requests at one replica are applied in order and at most once. They are applied exactly once, or
+//! - `the inputs form a run of the unreplicated actor`: a group behaves as the actor does in one process that never
+//!   crashes, on fair-loss links. The actor starts once, without storage. The requests at one replica are applied in
+//!   order and at most once.
+//! - `the replicas apply the same inputs`: all replicas apply them in the same order.
+//! - `only a snapshot skips indications`: every replica emits the actor's [indications](Indication), numbered, except
+//!   for those that a snapshot covers.
+//! - `no timer fires early`: a timer fires once and never early, but may be arbitrarily late, because a new leader
+//!   starts all timers again.
+//! - `every request, timer and choice is handled`: the requests at one replica are applied exactly once, or
 //!   [refused](Refusal), if that replica stays up and a majority is reachable.
-//! - Every replica emits the actor's [indications](Indication), numbered, except for those that a snapshot covers.
-//! - A timer fires once and never early, but may be arbitrarily late: a new leader starts all timers again.
-//! - Messages between processes may be lost, duplicated and reordered, even on a reliable network. If the actor does
-//!   not tolerate that, wrap it in [`linked`](crate::stack::linked): the state of its links is then replicated too.
+//!
+//! Messages between processes may be lost, duplicated and reordered, even on a reliable network. If the actor does not
+//! tolerate that, wrap it in [`linked`](crate::stack::linked): the state of its links is then replicated too.
 //!
 //! **Model**: that of the log. Replicas are crash-recovery processes with stable storage, and a group of 2f+1 voters
 //! tolerates f failures. The nodes of a process never change, and nodes with directories check that. An input on

@@ -22,8 +22,10 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! **Guarantees** a linearizable state machine that tolerates the crash of all members but one. Requests get a response
-//! in any view whose members are all up.
+//! **Guarantees**:
+//!
+//! - `atomicity`: the state machine is linearizable, and tolerates the crash of all members but one.
+//! - `termination`: requests get a response in any view whose members are all up.
 //!
 //! **Model**: asynchronous processes; FIFO links, such as `PerfectLinks::new().in_order()`; [views](super::view) from
 //! an external service. Replicas are kept in memory. A restarted process has no replica, and blocks its view until the

@@ -18,11 +18,19 @@
 //! assert_eq!(cluster.indications(1)[2].result, Ok(Some("tea"))); // The acquire has fetched the write.
 //! ```
 //!
-//! **Guarantees** the [properties of release consistency](super::release), so programs without data races are
-//! sequentially consistent. Processes that have applied the same diffs agree on every word, even after data races. A
-//! read without a lock may be stale indefinitely. A crash stops garbage collection, and blocks the locks that the
-//! process manages, last held or waits for. A process that then waits for a blocked lock blocks those that it holds.
-//! All other locks keep working.
+//! **Guarantees**, which include the [properties of release consistency](super::release):
+//!
+//! - `release consistency`: a read returns no value that a write which happens before the read has overwritten.
+//! - `mutual exclusion`: at most one process holds a lock.
+//! - `sequential consistency without races`: programs without data races are sequentially consistent.
+//! - `processes with the same diffs have the same memory`: processes that have applied the same diffs agree on every
+//!   word, even after data races.
+//! - `termination`: as long as no process crashes, every request gets a response, if holders release their locks and
+//!   the program has no deadlock.
+//! - `a crash blocks no other lock`: a crash blocks the locks that the process manages, last held or waits for. A
+//!   process that then waits for a blocked lock blocks those that it holds. All other locks keep working.
+//!
+//! A read without a lock may be stale indefinitely. A crash stops garbage collection.
 //!
 //! **Model**: asynchronous crash-stop processes; perfect links.
 //!

@@ -22,8 +22,13 @@
 //! on that rule. A holder may still pause between reading its clock and acting, which no clock can prevent. So each
 //! grant carries a fencing token, and the resource rejects older tokens with a [`Fence`].
 //!
-//! **Guarantees.** At any true time, at most one process has a valid grant. Tokens increase from holder to holder. A
-//! holder that keeps renewing keeps the lease; once it stops, the longest-waiting process gets it at the expiry.
+//! **Guarantees**:
+//!
+//! - `at most one process holds the lease`: at any true time, at most one process has a valid grant.
+//! - `fencing tokens increase`: each holder has a larger token than the one before.
+//! - `a running holder keeps the lease and its token`: this holds as long as the holder keeps renewing.
+//! - `the process that has waited longest gets the lease`: once the holder stops renewing, that process gets the lease
+//!   at the expiry.
 //!
 //! **Model**: crash-recovery processes, and fair-loss links. [Readings](crate::time::clock) must contain the true time,
 //! and the application must supply them frequently. For progress, the grantor must be up, and the term must exceed a

@@ -190,6 +190,7 @@ fn discipline(state: &mut State, target: Duration, has_news: bool) -> Result<boo
     let skew = difference(target, shown);
     let correction = correction(skew);
     match correction {
+        // Without this: mutant small_offset_not_slewed.
         Correction::Slew if has_news => state.clock = state.clock.corrected(state.local, 0, skew),
         // Restarting the slew at every request would round its progress down to nothing.
         Correction::Slew => {}

@@ -25,8 +25,12 @@
 //! samples. It also disciplines a clock of its own, which it [slews or steps](correction). It never reads or sets the
 //! machine's clock. `runtime::clock` runs it against real servers.
 //!
-//! **Guarantees.** Every reported interval contains the true time at which the request's local time was read. The
-//! client reports intervals once a majority of correct servers has responded. Its clock runs backward only in a step.
+//! **Guarantees**:
+//!
+//! - `the interval contains the true time`: every reported interval contains the true time at which the request's local
+//!   time was read.
+//! - `the clock runs backward only in a step`: between steps, the client's clock never decreases.
+//! - `the client gets synchronized`: the client reports intervals once a majority of correct servers has responded.
 //!
 //! **Model**: crash-recovery processes, and fair-loss links with any delay. A majority of the configured servers must
 //! be correct: within their stated error, or silent. The others (falsetickers) may send anything. Between restarts, the

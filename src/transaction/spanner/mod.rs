@@ -31,15 +31,17 @@
 //!
 //! `runtime::spanner` has the async API, and `docs/systems/spanner.md` is the guide.
 //!
-//! **Guarantees**
+//! **Guarantees**:
 //!
-//! - Committed and read-only transactions are strictly serializable. A transaction that begins after another has
-//!   committed gets a larger timestamp (external consistency).
-//! - A read at a timestamp returns exactly the commits up to that timestamp, or an error if it is too old.
-//! - No transaction blocks while each group has a majority. The locks of a vanished client expire.
-//! - A read-only transaction never waits for a lock. A replica delays it only until the safe time reaches its
-//!   timestamp, and for the outcome of a transaction that is prepared, with a timestamp up to its own, to write one of
-//!   its keys. The client then performs the commit wait of the versions that it has read.
+//! - `strict serializability`: committed and read-only transactions are strictly serializable.
+//! - `external consistency`: a transaction that begins after another has committed gets a larger timestamp.
+//! - `a snapshot has exactly the commits up to its timestamp`: a read at a timestamp returns exactly those commits, or
+//!   an error if it is too old.
+//! - `no transaction blocks`: this holds while each group has a majority. The locks of a vanished client expire.
+//! - `a read waits only for the safe time or a prepared writer`: a read-only transaction never waits for a lock. A
+//!   replica delays it only until the safe time reaches its timestamp, and for the outcome of a transaction that is
+//!   prepared, with a timestamp up to its own, to write one of its keys. The client then performs the commit wait of
+//!   the versions that it has read.
 //!
 //! A transaction that aborts may have read an inconsistent state.
 //!

@@ -18,9 +18,16 @@
 //! assert_eq!(cluster.indications(1)[0].outcome, Ok([(0, Some("tea")), (1, Some("milk"))].into()));
 //! ```
 //!
-//! **Guarantees** strict serializability in every execution; no deadlock; and that conflicting transactions get a
-//! shard's locks in the order in which they requested them. While a coordinator is down, the keys of its undecided
-//! transactions stay locked. After its restart, a client can ask for their outcome: see [`Sharded::with_status`].
+//! **Guarantees**:
+//!
+//! - `strict serializability`: committed transactions appear to run one at a time, in an order that respects real time,
+//!   in every execution.
+//! - `termination`: transactions never deadlock.
+//! - `locks are granted in the order of their requests`: conflicting transactions get a shard's locks in the order in
+//!   which they requested them.
+//!
+//! While a coordinator is down, the keys of its undecided transactions stay locked. After its restart, a client can ask
+//! for their outcome: see [`Sharded::with_status`].
 //!
 //! **Model**: that of [two-phase commit](crate::commit::two_phase): processes crash and recover, and the network may
 //! lose, duplicate and reorder. On plain links a loss aborts the transaction; so does waiting for locks longer than the
