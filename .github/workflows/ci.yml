@@ -51,7 +51,7 @@ jobs:
       fail-fast: false
       matrix:
         part: [workspace, models, stateright, systems, soaks, coverage, nodes, scenarios, storage, specs, proofs,
-               packages, alone, tool, readme, newest, site, platforms, fuzz,
+               packages, alone, tool, readme, installed, newest, site, platforms, fuzz,
                mutants paxos, load paxos]
     runs-on: ubuntu-latest
     timeout-minutes: 90

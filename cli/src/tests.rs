@@ -31,7 +31,7 @@ fn words(line: &str) -> Vec<String> {
 }
 
 fn has_mutant(algorithm: &Algorithm, name: &str) -> bool {
-    MUTANTS.contains(&(algorithm.name, name))
+    synod_mutants::NAMES.contains(&(algorithm.name, name))
 }
 
 /// Returns whether the algorithms, systems, mutants and properties that a command names exist.

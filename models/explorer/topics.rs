@@ -2,7 +2,8 @@
 
 /// Returns each topic with the text and address of its lessons and systems, and with its other commands.
 pub fn topics() -> Vec<(String, Vec<(String, Option<String>)>)> {
-    let rows = include_str!("../../docs/learn/topics.md").lines().filter(|line| line.contains("| [`"));
+    let page = include_str!(concat!(env!("LIBRARY"), "/docs/learn/topics.md"));
+    let rows = page.lines().filter(|line| line.contains("| [`"));
     rows.map(|row| (title(row), links(row))).collect()
 }
 

@@ -36,7 +36,7 @@ const ON_NODES: &[(&str, &str)] = &[
     ("uniform", "delivers_without_quorum"),
 ];
 
-/// The mutants of the Explorer's lessons and puzzles, which are built without the feature `all`.
+/// The mutants of the Explorer's lessons and puzzles, which the feature `lessons` builds.
 const IN_LESSONS: &[&str] = &[
     "abd/reads_without_writing_back.diff",
     "causal/checks_fifo_order_only.diff",
@@ -64,27 +64,37 @@ const SHARED: &str = "switched";
 
 fn main() -> Result<()> {
     let here = PathBuf::from(std::env::var("CARGO_MANIFEST_DIR")?);
-    let root = here.ancestors().nth(2).ok_or("the mutants must be in a directory of the project")?;
     let out = PathBuf::from(std::env::var("OUT_DIR")?).join("wrong");
     if out.exists() {
         fs::remove_dir_all(&out)?;
     }
     fs::create_dir_all(&out)?;
     println!("cargo::rerun-if-changed={}", here.display());
-    let (mut modules, mut table) = (String::new(), Vec::new());
+    println!("cargo::metadata=directory={}", here.display());
+    let mut modules = String::new();
+    let mut table = Vec::new();
+    let mut names = Vec::new();
     for directory in sorted(&here)?.iter().filter(|path| path.is_dir()) {
         let mut diffs: Vec<_> = sorted(directory)?.into_iter().filter(|path| has_extension(path, "diff")).collect();
-        diffs.retain(|path| cfg!(feature = "all") || IN_LESSONS.iter().any(|diff| path.ends_with(diff)));
+        for diff in &diffs {
+            names.push((name(directory)?.to_string(), name(diff)?.to_string()));
+        }
+        diffs.retain(|path| is_built(path));
         if diffs.is_empty() {
             continue;
         }
-        let original = Original::find(root, name(directory)?)?;
+        let original = Original::find(name(directory)?)?;
         let copies = copies(&original, &diffs, &out.join(original.algorithm), &mut table)?;
         writeln!(modules, "pub mod {} {{\n{copies}}}", original.algorithm)?;
     }
     let table = table.join(",\n");
     fs::write(out.join("wrong.rs"), format!("{modules}\npub(crate) const VARIANTS: &[Variant] = &[{table}];\n"))?;
+    fs::write(out.join("names.rs"), format!("&{names:?}"))?;
     Ok(())
+}
+
+fn is_built(diff: &Path) -> bool {
+    cfg!(feature = "all") || cfg!(feature = "lessons") && IN_LESSONS.iter().any(|lesson| diff.ends_with(lesson))
 }
 
 /// Writes the copies of an algorithm into `out`, and returns their modules. Adds a row to `table` for each mutant,

@@ -12,6 +12,8 @@
 // The copies name the switch by this path, because their `crate::` is rewritten.
 extern crate self as synod_mutants;
 
+#[doc(hidden)]
+pub mod copier;
 mod head;
 mod switch;
 
@@ -19,6 +21,9 @@ pub use head::Head;
 
 use synod_models::conformance::{RefusedMutant, Suite};
 use synod_models::{Algorithm, Case, Mutant, Wrong};
+
+/// The algorithm and the name of every mutant, whether or not the features of this package build it.
+pub const NAMES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/wrong/names.rs"));
 
 /// The copies of the algorithms and their systems. The mutants that tests run on real nodes are exported from here,
 /// together with their refinement mappings.

@@ -2,8 +2,8 @@
 
 use crate::{GRADED, Result, copier};
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::{Path, PathBuf};
+use std::{env, fs};
 
 /// Source files, by their paths in the project.
 pub type Files = BTreeMap<PathBuf, String>;
@@ -24,20 +24,23 @@ impl<P> RaftBroadcast<P> {
 /// An algorithm's source, and its systems.
 pub struct Original<'a> {
     pub algorithm: &'a str,
-    root: &'a Path,
     family: String,
     pub files: Files,
 }
 
 impl<'a> Original<'a> {
-    pub fn find(root: &'a Path, algorithm: &'a str) -> Result<Self> {
-        for family in sorted(&root.join("src"))?.iter().filter(|path| path.is_dir()) {
-            let family = name(family)?.to_string();
-            let module = |package: &str| read_module(root, &Path::new(package).join(&family).join(algorithm));
+    pub fn find(algorithm: &'a str) -> Result<Self> {
+        for family in sorted(&locate(Path::new("src"))?)? {
+            let family = name(&family)?.to_string();
+            // The library also has modules that are no family.
+            if announced(&family).is_err() {
+                continue;
+            }
+            let module = |package: &str| read_module(&Path::new(package).join(&family).join(algorithm));
             let (mut files, systems) = (module("src")?, module("models")?);
             if !files.is_empty() && !systems.is_empty() {
                 files.extend(systems);
-                return Ok(Original { algorithm, root, family, files });
+                return Ok(Original { algorithm, family, files });
             }
         }
         Err(format!("no family has the algorithm {algorithm} in both src/ and models/").into())
@@ -70,9 +73,10 @@ impl<'a> Original<'a> {
     pub fn copy(&self, name: &str, changed: &Files, has_spec: bool, is_public: bool, out: &Path) -> Result<String> {
         let out = out.join(name);
         for (package, part) in [("src", "algorithm"), ("models", "systems")] {
-            let module = self.root.join(self.module(package));
+            let in_project = self.module(package);
+            let module = locate(&in_project)?;
             copier::copy(&module, &out.join(part), |file, text| {
-                let text = changed.get(file.strip_prefix(self.root).ok()?).map_or(text, String::as_str);
+                let text = changed.get(&project_path(&in_project, &module, file)).map_or(text, String::as_str);
                 Some(without_tests(&match (part, copier::place(&module, file)) {
                     ("algorithm", _) => copier::algorithm(text, &[]),
                     (_, below) if below == Path::new("spec.rs") && !has_spec => NO_SPECIFICATION.to_string(),
@@ -98,7 +102,7 @@ impl<'a> Original<'a> {
         let mut items = "pub use algorithm::*;\n".to_string();
         // Raft is graded as a broadcast.
         if self.algorithm == "raft" {
-            let files = read_module(self.root, Path::new("src/broadcast/raft_broadcast"))?;
+            let files = read_module(Path::new("src/broadcast/raft_broadcast"))?;
             let source = files.values().next().ok_or("the broadcast on Raft has no source")?;
             let copied = [("consensus::raft".to_string(), "super::algorithm".to_string())];
             let file = out.join("broadcast.rs");
@@ -125,13 +129,35 @@ impl<'a> Original<'a> {
 }
 
 /// Reads a module, and has cargo watch its files. A new file needs a `mod` line in one of them.
-fn read_module(root: &Path, module: &Path) -> Result<Files> {
+fn read_module(module: &Path) -> Result<Files> {
     let mut files = Files::new();
-    for path in copier::files(&root.join(module)) {
+    let located = locate(module)?;
+    for path in copier::files(&located) {
         println!("cargo::rerun-if-changed={}", path.display());
-        files.insert(path.strip_prefix(root)?.to_path_buf(), fs::read_to_string(&path)?);
+        files.insert(project_path(module, &located, &path), fs::read_to_string(&path)?);
     }
     Ok(files)
+}
+
+/// Returns where a path of the project is: in the package of the library, or of a family.
+fn locate(path: &Path) -> Result<PathBuf> {
+    if let Ok(rest) = path.strip_prefix("models/consensus/raft") {
+        return Ok(announced("raft")?.components().chain(rest.components()).collect());
+    }
+    let Ok(rest) = path.strip_prefix("models") else { return Ok(announced("library")?.join(path)) };
+    let mut parts = rest.iter();
+    let family = parts.next().unwrap_or_default().to_string_lossy();
+    Ok(announced(&family)?.join(parts.as_path()))
+}
+
+/// Returns a directory that the build script of `synod-models` has announced.
+fn announced(name: &str) -> Result<PathBuf> {
+    Ok(env::var(format!("DEP_SYNOD_MODELS_{}", name.to_uppercase()))?.into())
+}
+
+/// Returns the path in the project of a file of `module`, which is at `located`.
+fn project_path(module: &Path, located: &Path, file: &Path) -> PathBuf {
+    file.strip_prefix(located).map_or_else(|_| module.with_extension("rs"), |below| module.join(below))
 }
 
 /// Disables unit tests and removes module documentation, whose examples use the original algorithm.

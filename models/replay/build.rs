@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::{env, fs};
 
 fn main() -> Result<(), Box<dyn Error>> {
-    let tla = PathBuf::from(env::var("CARGO_MANIFEST_DIR")?).join("../../tla");
+    let tla = PathBuf::from(env::var("DEP_SYNOD_MODELS_LIBRARY")?).join("tla");
     println!("cargo::rerun-if-changed={}", tla.display());
     let mut files = Vec::new();
     for family in fs::read_dir(&tla)? {

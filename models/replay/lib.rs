@@ -48,6 +48,7 @@ mod specification;
 pub mod two_phase;
 
 pub use json::Json;
+pub use specification::embed_specifications;
 pub use synod_testkit::replay::{
     Checker as Judge, Either, Ordinal, Outcome as Judgement, Replayer as Actor, SpecError as Unheld,
     SpecResult as Held, Verdict,

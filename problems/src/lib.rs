@@ -24,3 +24,6 @@ pub mod commit;
 pub mod consensus;
 pub mod nodes;
 pub mod register;
+// Shared with the `synod` program; not a stable interface.
+#[doc(hidden)]
+pub mod skeletons;

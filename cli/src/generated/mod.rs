@@ -3,14 +3,12 @@
 //! Rebuilding the library and the models for each algorithm would take minutes. So only the algorithm and its systems
 //! are compiled again, as modules of `synod-mutator-runner`.
 
-#[path = "../../../models/mutants/copier.rs"]
-mod copier;
 mod target;
 
-use copier::Copied;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
+use synod_mutants::copier::{self, Copied};
 use synod_mutator::{Host, Source, write_if_changed};
 use synod_tool::nearest::unknown;
 use synod_tool::{Algorithm, Refusal, complete, generated};

@@ -1,7 +1,7 @@
 //! What is mutated, and the algorithms whose systems check it.
 
-use super::copier::Copied;
 use std::path::{Path, PathBuf};
+use synod_mutants::copier::Copied;
 
 /// Raft re-exports the replicated log and shares its internals, so the two are always copied together.
 const LOG: &str = "src/consensus/replicated_log";

@@ -8,6 +8,7 @@
 //! environment variable [`switch::VARIABLE`] selects a mutant when the program runs. A [`Host`] says which files are
 //! mutated and how the copy is compiled; [`Package`] is the host for the running program's own Cargo package.
 
+mod cargo;
 mod compile;
 mod declarations;
 mod effects;
@@ -25,7 +26,8 @@ mod substitute;
 pub mod switch;
 mod workspace;
 
-pub use compile::{Executable, cargo};
+pub use cargo::cargo;
+pub use compile::Executable;
 pub use mirror::write_if_changed;
 pub use modules::Source;
 pub use mutants::Mutation;

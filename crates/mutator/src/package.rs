@@ -3,7 +3,7 @@
 //! The mutated packages and their dependents are mirrored into a new workspace inside the target directory. All other
 //! dependencies keep their paths and profiles, so cargo reuses their artifacts.
 
-use crate::compile::cargo;
+use crate::cargo;
 use crate::manifest::{self, Manifest, section};
 use crate::mirror::{Mirror, unwritable, write_if_changed};
 use crate::modules::Source;

@@ -1,6 +1,7 @@
 //! Asks cargo for the package of an executable, and for the local packages that it depends on.
 
-use crate::compile::{cargo, cause};
+use crate::cargo;
+use crate::compile::cause;
 use serde::Deserialize;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

@@ -4,13 +4,18 @@ use super::{Flaw, Puzzle};
 
 macro_rules! bug {
     ($algorithm:literal, $name:literal) => {
-        Flaw::Bug { mutant: $name, diff: include_str!(concat!("../../mutants/", $algorithm, "/", $name, ".diff")) }
+        Flaw::Bug { mutant: $name, diff: include_str!(concat!(env!("MUTANTS"), "/", $algorithm, "/", $name, ".diff")) }
     };
 }
 
 macro_rules! limit {
     ($path:literal, $first:literal, $lines:literal) => {
-        Flaw::Limit { path: $path, source: include_str!(concat!("../../../", $path)), first: $first, lines: $lines }
+        Flaw::Limit {
+            path: $path,
+            source: include_str!(concat!(env!("LIBRARY"), "/", $path)),
+            first: $first,
+            lines: $lines,
+        }
     };
 }
 

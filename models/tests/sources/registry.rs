@@ -1,11 +1,11 @@
 //! Every algorithm has the checks that its family's tests run.
 
-use super::{first_file, read};
+use super::{first_file, generate, read};
 use std::collections::BTreeSet;
 use synod::check::Options;
 use synod::system::Kind;
 use synod_models::conformance::{Instance, Manifest};
-use synod_models::{Algorithm, Expectation, Explorable, algorithms, showcase};
+use synod_models::{Algorithm, Expectation, Explorable, TOPICS, algorithms, normalize, showcase};
 use synod_models_harness::{EXCEPTIONS, PROBLEMS};
 
 /// A property that holds because nothing happens is a failure.
@@ -83,4 +83,20 @@ fn stateright_s_explorer_opens_a_small_system_of_at_least_three_processes() {
     }
     // Two links, and a single server.
     assert_eq!(smaller, ["fair_loss", "stubborn", "job_handler"]);
+}
+
+#[test]
+fn cargo_run_knows_the_family_of_every_name() {
+    let mut table = String::new();
+    for family in algorithms().chunk_by(|one, other| one.family == other.family) {
+        let name = family[0].family;
+        table += &format!("{name}: {}\n", normalize(name));
+        for algorithm in family {
+            let prefix = format!("{}/", algorithm.name);
+            let topics = TOPICS.iter().filter(|(_, systems)| systems.iter().any(|system| system.starts_with(&prefix)));
+            let names = [algorithm.name].into_iter().chain(algorithm.aliases()).chain(topics.map(|(topic, _)| *topic));
+            table += &format!("{name}: {}\n", Vec::from_iter(names.map(normalize)).join(" "));
+        }
+    }
+    generate("crates/quick/src/names.txt", &table);
 }

@@ -1,8 +1,11 @@
 //! Finds a source checkout and runs cargo in it. Some commands need code that takes minutes to compile, so a program
 //! can leave it out, and have cargo build it on demand.
 
+mod build;
+
+pub use build::built_in;
+
 use crate::exit::{Exit, Refusal};
-use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs};
@@ -14,7 +17,7 @@ const BUILT_FROM: &str = env!("CARGO_MANIFEST_DIR");
 /// that `what` cannot be built, and suggests `installation`.
 pub fn run_in(options: &[&str], what: &str, installation: &str) -> Result<Exit, Refusal> {
     checkout(&format!("build {what}")).map_err(|Refusal(why)| Refusal(format!("{why}, or install {installation}")))?;
-    end_as(cargo("run").args(options).arg("--").args(env::args_os().skip(1)))
+    Err(Refusal(build::continue_in(cargo("run").args(options))))
 }
 
 /// Builds the program with this feature, and runs the current command again in it.
@@ -46,47 +49,7 @@ fn checkout_around(directory: &Path) -> Option<PathBuf> {
 
 /// Returns a cargo command for the [checkout](project), which must exist.
 pub fn cargo(command: &str) -> Command {
-    let mut cargo = synod_mutator::cargo();
-    let checkout = project().unwrap_or_default();
-    cargo.args([command, "--manifest-path"]).arg(checkout.join("Cargo.toml"));
-    // That file has a part of the profiles, and cargo finds it only from a directory inside the checkout.
-    cargo.arg("--config").arg(checkout.join(".cargo/config.toml"));
-    // The first build takes minutes, so its progress is shown on a terminal.
-    if !std::io::stderr().is_terminal() {
-        cargo.arg("--quiet");
-    }
-    let is_dev_build = env::current_exe().is_ok_and(|program| program.parent().is_some_and(|it| it.ends_with("debug")));
-    if !is_dev_build {
-        cargo.arg("--release");
-    }
-    if let Some(directory) = built_in() {
-        cargo.arg("--target-dir").arg(directory);
-    }
-    cargo
-}
-
-/// Returns cargo's directory in which this program was built, if it still exists.
-pub fn built_in() -> Option<PathBuf> {
-    let program = env::current_exe().ok()?;
-    let directory = program.parent()?.parent()?;
-    directory.join("CACHEDIR.TAG").exists().then(|| directory.to_path_buf())
-}
-
-/// Runs the other program in place of this one: signals and the exit code are passed on.
-#[cfg(unix)]
-fn end_as(command: &mut Command) -> Result<Exit, Refusal> {
-    use std::os::unix::process::CommandExt;
-    Err(unstarted(&command.exec()))
-}
-
-#[cfg(not(unix))]
-fn end_as(command: &mut Command) -> Result<Exit, Refusal> {
-    let status = command.status().map_err(|error| unstarted(&error))?;
-    std::process::exit(status.code().unwrap_or(1))
-}
-
-fn unstarted(error: &std::io::Error) -> Refusal {
-    Refusal(format!("cannot run cargo, which must build a part of this command: {error}"))
+    build::like_this_program(synod_mutator::cargo(), command, &project().unwrap_or_default())
 }
 
 #[cfg(test)]

@@ -1,22 +1,12 @@
 //! `synod assignment`: lists the assignments, or creates a crate for one.
-//!
-//! The statements and skeletons are read from `problems/assignments` in the checkout, on which the crate depends.
 
+mod origin;
+
+use origin::Origin;
 use std::fs;
 use std::path::{Path, PathBuf};
+use synod_problems::skeletons::{INSTRUCTIONS, MAIN, MANIFEST, SKELETONS, Skeleton};
 use synod_tool::{Exit, Output, Refusal, complete, nearest};
-
-/// The assignments, in the order of a course.
-const NAMES: [&str; 8] = [
-    "perfect_links",
-    "uniform_broadcast",
-    "causal_broadcast",
-    "register",
-    "two_phase_commit",
-    "paxos",
-    "raft",
-    "or_set",
-];
 
 const EXAMPLES: &str = "\
 Examples:
@@ -25,7 +15,7 @@ Examples:
   synod assignment raft homework-7   choose its directory
 
 In the new crate, README.md states the problem and `cargo test` grades src/solution.rs.
-This command needs a source checkout.";
+It depends on this checkout of Synod, or on the repository or release that the tool was installed from.";
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
@@ -34,25 +24,27 @@ pub struct Assignment {
     name: Option<String>,
     /// A new or empty directory for the crate [default: NAME]
     directory: Option<PathBuf>,
-    /// Depend on Synod's repository at this URL, so that the crate builds without this checkout
+    /// Depend on Synod's repository at this URL, for example so that a class can build the crate
     #[arg(long, value_name = "URL", requires = "name")]
     git: Option<String>,
 }
 
 pub fn run(args: &Assignment, out: &mut Output<'_>) -> Result<Exit, Refusal> {
-    let checkout = complete::checkout("read the assignments")?;
     let Some(wanted) = &args.name else {
-        for name in NAMES {
-            let statement = read(&checkout, &format!("problems/assignments/{name}/README.md"))?;
+        for Skeleton { name, statement, .. } in SKELETONS {
             let title = statement.lines().next().unwrap_or_default().trim_start_matches("# ");
             out.line(format_args!("{name:<20}{title}"));
         }
         return Ok(Exit::Fine);
     };
-    let name = NAMES.into_iter().find(|name| *name == nearest::plain(wanted));
-    let name = name.ok_or_else(|| Refusal(nearest::unknown("assignment", wanted, NAMES)))?;
-    let directory = args.directory.as_deref().unwrap_or(Path::new(name));
-    write(directory, &files(&checkout, name, args.git.as_deref())?)?;
+    let unknown = || Refusal(nearest::unknown("assignment", wanted, SKELETONS.iter().map(|it| it.name)));
+    let skeleton = SKELETONS.iter().find(|it| it.name == nearest::plain(wanted)).ok_or_else(unknown)?;
+    let directory = args.directory.as_deref().unwrap_or(Path::new(skeleton.name));
+    let origin = match &args.git {
+        Some(url) => Origin::Git { url: url.clone(), revision: None },
+        None => Origin::of_this_program()?,
+    };
+    write(directory, &files(skeleton, &origin)?)?;
     out.line(format_args!("Created {}. In that directory:", directory.display()));
     out.line("  read README.md");
     out.line("  write your solution in src/solution.rs");
@@ -61,29 +53,26 @@ pub fn run(args: &Assignment, out: &mut Output<'_>) -> Result<Exit, Refusal> {
 }
 
 /// Returns the path and the text of each file of the crate.
-fn files(checkout: &Path, name: &str, git: Option<&str>) -> Result<Vec<(&'static str, String)>, Refusal> {
-    let source = |file: &str| read(checkout, &format!("problems/assignments/{file}"));
-    let statement = source(&format!("{name}/README.md"))?;
-    let main = source("template/main.rs.in")?.replace("{NAME}", name).replace("{TESTS}\n", &tests(&statement));
-    let mut manifest = source("template/Cargo.toml.in")?.replace("{NAME}", name);
+fn files(skeleton: &Skeleton, origin: &Origin) -> Result<Vec<(&'static str, String)>, Refusal> {
+    // Git may have checked the files out with Windows line endings.
+    let text = |embedded: &str| embedded.replace("\r\n", "\n");
+    let main = text(MAIN).replace("{NAME}", skeleton.name).replace("{TESTS}\n", &tests(skeleton.statement));
+    let mut manifest = text(MANIFEST).replace("{NAME}", skeleton.name);
     for (placeholder, package) in [("{SYNOD}", ""), ("{PROBLEMS}", "problems"), ("{TOOL}", "tool")] {
-        // A JSON string is a TOML string too.
-        let origin = match git {
-            Some(url) => serde_json::to_string(url).map(|url| format!("git = {url}")),
-            None => serde_json::to_string(&checkout.join(package)).map(|path| format!("path = {path}")),
-        };
-        let origin = origin.map_err(|error| Refusal(format!("cannot depend on {checkout:?}: {error}")))?;
-        manifest = manifest.replacen(placeholder, &origin, 1);
+        manifest = manifest.replacen(placeholder, &origin.dependency(package)?, 1);
     }
-    Ok(vec![
+    let mut files = vec![
         ("Cargo.toml", manifest),
-        // The crate starts with the versions of the dependencies that Synod is tested with.
-        ("Cargo.lock", read(checkout, "Cargo.lock")?),
         (".gitignore", "/target\n".to_string()),
-        ("README.md", statement + &source("template/instructions.md")?),
+        ("README.md", text(skeleton.statement) + &text(INSTRUCTIONS)),
         ("src/main.rs", main),
-        ("src/solution.rs", source(&format!("{name}/solution.rs"))?),
-    ])
+        ("src/solution.rs", text(skeleton.solution)),
+    ];
+    // The crate starts with the versions of the dependencies that Synod is tested with.
+    if let Some(checkout) = complete::project() {
+        files.push(("Cargo.lock", read(&checkout.join("Cargo.lock"))?));
+    }
+    Ok(files)
 }
 
 /// Returns a test for each stage that the statement names, such as `stage_1_no_faults`.
@@ -97,11 +86,8 @@ fn tests(statement: &str) -> String {
     tests
 }
 
-fn read(checkout: &Path, file: &str) -> Result<String, Refusal> {
-    let path = checkout.join(file);
-    // Git may check files out with Windows line endings.
-    let text = fs::read_to_string(&path).map(|text| text.replace("\r\n", "\n"));
-    text.map_err(|error| Refusal(format!("cannot read {path:?}: {error}")))
+fn read(path: &Path) -> Result<String, Refusal> {
+    fs::read_to_string(path).map_err(|error| Refusal(format!("cannot read {path:?}: {error}")))
 }
 
 fn write(directory: &Path, files: &[(&str, String)]) -> Result<(), Refusal> {
@@ -128,10 +114,10 @@ mod tests {
         let (_, list, _) = Output::of(|out| run(&Assignment { name: None, directory: None, git: None }, out));
         assert!(list.lines().count() == 8 && list.contains("raft                Raft's election and log"), "{list}");
         let parent = tempfile::tempdir().unwrap();
-        for name in NAMES {
+        for Skeleton { name, .. } in SKELETONS {
             let directory = parent.path().join(name);
             assert_eq!(create(&name.replace('_', "-"), &directory, None), Ok(Exit::Fine));
-            let main = read(&directory, "src/main.rs").unwrap();
+            let main = read(&directory.join("src/main.rs")).unwrap();
             assert!(main.contains(&format!("assignments::{name}::grader(")), "{main}");
             assert!(main.contains("fn stage_1_no_faults() {\n    grader().test(assignments::Stage::NoFaults);"));
             assert_eq!(main.contains("Stage::Restarts"), !name.ends_with("broadcast"));
@@ -142,7 +128,7 @@ mod tests {
     fn a_url_stays_text_in_the_manifest() {
         let directory = tempfile::tempdir().unwrap();
         assert_eq!(create("paxos", directory.path(), Some("file:///a\"b\\c")), Ok(Exit::Fine));
-        let manifest = read(directory.path(), "Cargo.toml").unwrap();
+        let manifest = read(&directory.path().join("Cargo.toml")).unwrap();
         assert_eq!(manifest.matches(r#"{ git = "file:///a\"b\\c""#).count(), 3, "{manifest}");
     }
 
