@@ -38,7 +38,7 @@ pub mod deduplication;
 pub mod fair_loss;
 pub mod fifo_link;
 pub mod handshake;
-#[cfg(feature = "nodes-tls")]
+#[cfg(feature = "hosting-tls")]
 pub mod hmac;
 pub mod mailbox;
 pub mod perfect;

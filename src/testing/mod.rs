@@ -17,7 +17,7 @@ type Invariant<M> = Arc<dyn Fn(&M) -> bool + Send + Sync>;
 pub(crate) enum Engines {
     All,
     /// A replica with a `MemoryStateMachine` only applies commands, and decodes a new machine from one snapshot.
-    #[cfg_attr(not(feature = "nodes"), expect(dead_code))]
+    #[cfg_attr(not(feature = "nodes"), allow(dead_code))]
     MemoryReplica,
 }
 

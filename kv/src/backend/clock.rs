@@ -16,7 +16,7 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 use synod::consensus::raft::{Indication, Request};
 use synod::runtime::Handle;
-use synod::runtime::lock::countdown::{Countdowns, Tick};
+use synod::runtime::countdown::{Countdowns, Tick};
 use synod::service::key_value::keyspace::{Action, Keyspace, Reply};
 use tokio::sync::watch;
 use tokio::task::{JoinHandle, spawn_blocking};

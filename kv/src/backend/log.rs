@@ -24,7 +24,7 @@ use synod::event::Module;
 use synod::patch::Patch;
 use synod::quorum::ProcessSet;
 use synod::runtime::node::RoundRules;
-use synod::runtime::replica::proposer::{Proposer, Unanswered};
+use synod::runtime::proposer::{Proposer, Unanswered};
 use synod::runtime::transport::Counters;
 use synod::runtime::{Handle, Runnable, node};
 use synod::service::key_value::keyspace::{Action, Keyspace, Reply};

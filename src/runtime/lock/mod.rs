@@ -34,9 +34,6 @@ mod listing;
 mod model;
 mod mutex;
 
-// Public for the key-value server alone.
-#[doc(hidden)]
-pub use super::replica::locks::countdown;
 pub use guard::LeaseGuard;
 pub use handle::Locks;
 pub use listing::{Holder, LeaseInfo, LeaseState};

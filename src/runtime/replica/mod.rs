@@ -147,7 +147,6 @@ pub use machine::disk::DiskStateMachine;
 pub use machine::memory::MemoryStateMachine;
 pub use machine::output_codec::OutputCodec;
 pub use members::roster::Member;
-// Public for the key-value server alone.
 #[doc(hidden)]
 pub use packs::proposer;
 pub use shared::applied::{Applied, Entry, Lagged};

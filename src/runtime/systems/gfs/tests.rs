@@ -351,7 +351,7 @@ async fn no_node_starts_without_a_secret_if_any_port_is_beyond_loopback() {
     }
 }
 
-#[cfg(feature = "nodes-tls")]
+#[cfg(feature = "hosting-tls")]
 #[tokio::test]
 async fn a_secret_protects_the_data_ports_and_a_running_cluster_can_adopt_one() {
     let mut fixture = Fixture::start(1, 1, 2).await;

@@ -18,7 +18,7 @@ impl Stream for TcpStream {
     }
 }
 
-#[cfg(feature = "nodes-tls")]
+#[cfg(feature = "hosting-tls")]
 impl Stream for tokio_rustls::TlsStream<Box<dyn Stream>> {
     fn halves(self: Box<Self>) -> (Box<dyn AsyncRead + Send + Unpin>, Writer) {
         let (reader, writer) = tokio::io::split(self);
@@ -27,7 +27,7 @@ impl Stream for tokio_rustls::TlsStream<Box<dyn Stream>> {
 }
 
 /// A connection whose first byte was read ahead.
-#[cfg(feature = "nodes-tls")]
+#[cfg(feature = "hosting-tls")]
 impl Stream for tokio::io::BufReader<TcpStream> {
     fn halves(self: Box<Self>) -> (Box<dyn AsyncRead + Send + Unpin>, Writer) {
         let unread = std::io::Cursor::new(self.buffer().to_vec());
@@ -41,7 +41,7 @@ pub(in crate::runtime) enum Writer {
     /// Plaintext, which also allows non-blocking writes from synchronous code.
     Clear(OwnedWriteHalf),
     /// Bytes pass through TLS.
-    #[cfg(feature = "nodes-tls")]
+    #[cfg(feature = "hosting-tls")]
     Secured(Box<dyn AsyncWrite + Send + Unpin>),
 }
 
@@ -50,7 +50,7 @@ impl Writer {
     pub(super) fn waiting(&mut self) -> &mut (dyn AsyncWrite + Send + Unpin) {
         match self {
             Writer::Clear(writer) => writer,
-            #[cfg(feature = "nodes-tls")]
+            #[cfg(feature = "hosting-tls")]
             Writer::Secured(writer) => writer,
         }
     }
@@ -73,7 +73,7 @@ pub(super) enum Proof {
     /// It holds the cluster's secret, or needs no credentials.
     AnyId,
     /// It holds the key of this certificate, which our CA has signed.
-    #[cfg(feature = "nodes-tls")]
+    #[cfg(feature = "hosting-tls")]
     Certificate(tokio_rustls::rustls::pki_types::CertificateDer<'static>),
 }
 
@@ -85,7 +85,7 @@ impl Proof {
                 let _ = (identity, peer);
                 true
             }
-            #[cfg(feature = "nodes-tls")]
+            #[cfg(feature = "hosting-tls")]
             Proof::Certificate(certificate) => super::tls::names(certificate, identity, peer),
         }
     }

@@ -33,7 +33,7 @@ pub enum Error {
         reason: String,
     },
     /// The file with the shared secret cannot be read, or has no strong secret.
-    #[cfg(feature = "nodes-tls")]
+    #[cfg(feature = "hosting-tls")]
     #[non_exhaustive]
     Secret {
         /// The file.
@@ -42,13 +42,13 @@ pub enum Error {
         reason: String,
     },
     /// The cluster name is not valid in a certificate's DNS name.
-    #[cfg(feature = "nodes-tls")]
+    #[cfg(feature = "hosting-tls")]
     Name {
         /// The name that this node's certificate would need.
         name: String,
     },
     /// A certificate or key file cannot be read.
-    #[cfg(feature = "nodes-tls")]
+    #[cfg(feature = "hosting-tls")]
     Pem {
         /// The path or description of the file.
         what: String,
@@ -56,7 +56,7 @@ pub enum Error {
         source: tokio_rustls::rustls::pki_types::pem::Error,
     },
     /// The certificates and the key are invalid or do not match.
-    #[cfg(feature = "nodes-tls")]
+    #[cfg(feature = "hosting-tls")]
     Certificate {
         /// The error.
         source: Box<dyn error::Error + Send + Sync>,
@@ -70,7 +70,8 @@ impl Display for Error {
             Error::Settings { rule } => write!(f, "invalid transport settings: {rule}"),
             Error::Cluster { name } => write!(f, "cluster name {name:?} must be 1 to 200 bytes long"),
             Error::Unauthenticated { reason } => {
-                let feature = if cfg!(feature = "nodes-tls") { "" } else { "enable Synod's feature `nodes-tls` and " };
+                let feature =
+                    if cfg!(feature = "hosting-tls") { "" } else { "enable Synod's feature `nodes-tls` and " };
                 write!(
                     f,
                     "{reason}, and peers are not authenticated; {feature}give all nodes the same secret_file, made \
@@ -78,14 +79,14 @@ impl Display for Error {
                      methods of the options)"
                 )
             }
-            #[cfg(feature = "nodes-tls")]
+            #[cfg(feature = "hosting-tls")]
             Error::Secret { file, reason } => write!(
                 f,
                 "cannot use secret_file {}: {reason}; copy the cluster's secret there, or create one for all nodes \
                  with `openssl rand -hex 32 > FILE`",
                 file.display()
             ),
-            #[cfg(feature = "nodes-tls")]
+            #[cfg(feature = "hosting-tls")]
             Error::Name { name } => {
                 write!(
                     f,
@@ -93,9 +94,9 @@ impl Display for Error {
                      cluster name"
                 )
             }
-            #[cfg(feature = "nodes-tls")]
+            #[cfg(feature = "hosting-tls")]
             Error::Pem { what, source } => write!(f, "cannot read {what}: {source}"),
-            #[cfg(feature = "nodes-tls")]
+            #[cfg(feature = "hosting-tls")]
             Error::Certificate { source } => write!(f, "cannot use the certificates: {source}"),
         }
     }
@@ -112,11 +113,11 @@ impl error::Error for Error {
         match self {
             Error::Bind { source, .. } => Some(source),
             Error::Settings { .. } | Error::Cluster { .. } | Error::Unauthenticated { .. } => None,
-            #[cfg(feature = "nodes-tls")]
+            #[cfg(feature = "hosting-tls")]
             Error::Name { .. } | Error::Secret { .. } => None,
-            #[cfg(feature = "nodes-tls")]
+            #[cfg(feature = "hosting-tls")]
             Error::Pem { source, .. } => Some(source),
-            #[cfg(feature = "nodes-tls")]
+            #[cfg(feature = "hosting-tls")]
             Error::Certificate { source } => Some(source.as_ref()),
         }
     }

@@ -65,7 +65,7 @@ mod control;
 mod dial;
 mod ended;
 mod error;
-#[cfg(feature = "nodes-tls")]
+#[cfg(feature = "hosting-tls")]
 mod expiry;
 mod fingerprints;
 pub mod frame;
@@ -85,14 +85,14 @@ mod peers;
 mod protection;
 mod queue;
 mod receive;
-#[cfg(feature = "nodes-tls")]
+#[cfg(feature = "hosting-tls")]
 mod reloading;
 mod rollback;
-#[cfg(feature = "nodes-tls")]
+#[cfg(feature = "hosting-tls")]
 mod secret;
 mod send;
 mod settings;
-#[cfg(feature = "nodes-tls")]
+#[cfg(feature = "hosting-tls")]
 pub mod tls;
 mod wire;
 
@@ -128,7 +128,7 @@ pub struct Tcp {
     settings: Settings,
     counters: Arc<Counters>,
     known: Option<Known>,
-    #[cfg(feature = "nodes-tls")]
+    #[cfg(feature = "hosting-tls")]
     tls: Option<tls::Tls>,
 }
 
@@ -153,7 +153,7 @@ impl Tcp {
             settings: Settings::default(),
             counters: Arc::default(),
             known: None,
-            #[cfg(feature = "nodes-tls")]
+            #[cfg(feature = "hosting-tls")]
             tls: None,
         })
     }
@@ -197,7 +197,7 @@ impl Tcp {
     }
 
     /// Requires TLS, with these certificates instead of the credentials in the [`Settings`]. They are not reloaded.
-    #[cfg(feature = "nodes-tls")]
+    #[cfg(feature = "hosting-tls")]
     #[must_use]
     pub fn with_tls(mut self, tls: tls::Tls) -> Self {
         self.tls = Some(tls);
@@ -242,7 +242,7 @@ impl Tcp {
 
     /// Fails unless `settings` allow a node to listen on this port, and to dial `peers`.
     pub(in crate::runtime) async fn permit(&self, settings: &Settings, mut peers: Vec<String>) -> Result<(), Error> {
-        #[cfg(feature = "nodes-tls")]
+        #[cfg(feature = "hosting-tls")]
         if self.tls.is_some() {
             return Ok(());
         }
@@ -252,7 +252,7 @@ impl Tcp {
     }
 
     fn protection(&self, identity: &Identity) -> Result<Protection, Error> {
-        #[cfg(feature = "nodes-tls")]
+        #[cfg(feature = "hosting-tls")]
         if let Some(tls) = &self.tls {
             return Protection::fixed(tls, identity);
         }

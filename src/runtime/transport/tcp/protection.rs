@@ -3,7 +3,7 @@
 
 use super::channel::Channel;
 use super::handshake::Failure;
-#[cfg(feature = "nodes-tls")]
+#[cfg(feature = "hosting-tls")]
 use super::tls::{Reloading, Secured, Tls};
 use super::{Error, Settings};
 use crate::runtime::env::net::{TcpStream, lookup_host};
@@ -24,15 +24,15 @@ enum Mode {
     /// Plaintext: any client that reaches the port is trusted.
     Insecure,
     /// Mutual TLS.
-    #[cfg(feature = "nodes-tls")]
+    #[cfg(feature = "hosting-tls")]
     Tls(Reloading<Secured>),
     /// Mutual TLS with the peers that speak it, and plaintext with the others.
-    #[cfg(feature = "nodes-tls")]
+    #[cfg(feature = "hosting-tls")]
     Mixed(Reloading<Secured>),
 }
 
 /// The first byte of a TLS connection. No plaintext connection between nodes begins with it.
-#[cfg(feature = "nodes-tls")]
+#[cfg(feature = "hosting-tls")]
 const TLS_HANDSHAKE: u8 = 0x16;
 
 impl Protection {
@@ -40,12 +40,12 @@ impl Protection {
     pub(in crate::runtime) fn new(settings: &Settings, identity: &Identity) -> Result<Self, Error> {
         // This comes first: a build without TLS must not ignore credentials, and `Reloading` reads without a limit.
         settings.check_secret()?;
-        #[cfg(feature = "nodes-tls")]
+        #[cfg(feature = "hosting-tls")]
         if let Some(file) = settings.secret_file.clone() {
             let secured = Reloading::start(vec![file.clone()], move || Secured::from_secret(&file))?;
             return Ok(Protection(if settings.insecure { Mode::Mixed(secured) } else { Mode::Tls(secured) }));
         }
-        #[cfg(feature = "nodes-tls")]
+        #[cfg(feature = "hosting-tls")]
         if let Some(super::TlsFiles { ca, certificate, key }) = settings.tls.clone() {
             let files = vec![ca.clone(), certificate.clone(), key.clone()];
             let identity = identity.clone();
@@ -57,7 +57,7 @@ impl Protection {
     }
 
     /// Requires certificates that have no files.
-    #[cfg(feature = "nodes-tls")]
+    #[cfg(feature = "hosting-tls")]
     pub(super) fn fixed(tls: &Tls, identity: &Identity) -> Result<Self, Error> {
         Ok(Protection(Mode::Tls(Reloading::fixed(tls.secure(identity)?))))
     }
@@ -67,9 +67,9 @@ impl Protection {
         stream.set_nodelay(true)?;
         match &self.0 {
             Mode::Loopback | Mode::Insecure => Ok(Channel::plaintext(stream)),
-            #[cfg(feature = "nodes-tls")]
+            #[cfg(feature = "hosting-tls")]
             Mode::Tls(secured) => secured.current().accept(Box::new(stream)).await,
-            #[cfg(feature = "nodes-tls")]
+            #[cfg(feature = "hosting-tls")]
             Mode::Mixed(secured) => {
                 use tokio::io::{AsyncBufReadExt, BufReader};
                 let mut stream = BufReader::with_capacity(1, stream);
@@ -103,9 +103,9 @@ impl Protection {
                 }
             }
             Mode::Insecure => {}
-            #[cfg(feature = "nodes-tls")]
+            #[cfg(feature = "hosting-tls")]
             Mode::Tls(secured) => return secured.current().connect(Box::new(open(address).await?), peer).await,
-            #[cfg(feature = "nodes-tls")]
+            #[cfg(feature = "hosting-tls")]
             Mode::Mixed(secured) => match secured.current().connect(Box::new(open(address).await?), peer).await {
                 // A peer without TLS hangs up. One with another secret is refused, so that the mistake shows before
                 // the last node gives up plaintext.

@@ -122,7 +122,7 @@ fn lend(peer: &Peer, writer: Writer) -> Option<Writer> {
             peer.queue.lend(connection);
             None
         }
-        #[cfg(feature = "nodes-tls")]
+        #[cfg(feature = "hosting-tls")]
         Writer::Secured(_) => Some(writer),
     }
 }

@@ -116,7 +116,7 @@ impl Settings {
     #[doc(hidden)]
     pub fn check_secret(&self) -> Result<(), Error> {
         self.check()?;
-        #[cfg(feature = "nodes-tls")]
+        #[cfg(feature = "hosting-tls")]
         if let Some(file) = &self.secret_file {
             super::secret::load(file)?;
         }
@@ -179,7 +179,7 @@ impl Settings {
             ("secret_file must be the path of a file", "what looks like the secret itself".into())
         } else if self.secret_file.is_some() && self.tls.is_some() {
             ("only one of secret_file and tls may be set", "both".into())
-        } else if self.has_credentials() && cfg!(not(feature = "nodes-tls")) {
+        } else if self.has_credentials() && cfg!(not(feature = "hosting-tls")) {
             ("secret_file and tls require a program built with the feature `nodes-tls`", "a build without it".into())
         } else {
             return None;
