@@ -45,7 +45,7 @@
 //! Here the request is broadcast, so it precedes all votes.
 //!
 //! **Checked by** systems of two and three processes on a sequencer, with crashes and false suspicions; conformance of
-//! the indications to `tla/commit/Commit.tla`; and mutation testing.
+//! every step to `tla/commit/FirstVote.tla`, which refines `tla/commit/Commit.tla`; and mutation testing.
 //! [Counterexamples](crate::counterexamples::first_vote) show what it does not guarantee.
 
 #![doc(alias("fault-tolerant two-phase commit"))]

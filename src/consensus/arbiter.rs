@@ -29,9 +29,9 @@
 //! **Cost** with n processes: one message per proposal and n-1 for the decision, in two message delays. No storage
 //! writes.
 //!
-//! **Checked by** systems of two and three processes, with crashes; conformance of their requests and indications to
-//! `tla/consensus/Consensus.tla`; and mutation testing. [Counterexamples](crate::counterexamples::arbiter) show what it
-//! does not guarantee.
+//! **Checked by** systems of two and three processes, with crashes; conformance of every step to
+//! `tla/consensus/CentralConsensus.tla`, which refines `tla/consensus/Consensus.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::arbiter) show what it does not guarantee.
 
 use crate::consensus::{Decide, Propose};
 use crate::crash_stop;

@@ -49,8 +49,8 @@
 //! between ordered and unordered links at any restart.
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
-//! the deliveries to `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; and mutation testing.
-//! [Counterexamples](crate::counterexamples::fifo_link) show what it does not guarantee.
+//! every step to `tla/link/FifoLink.tla`, which refines `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`;
+//! and mutation testing. [Counterexamples](crate::counterexamples::fifo_link) show what it does not guarantee.
 
 #![doc(alias("FIFO links", "FIFO channels"))]
 

@@ -30,9 +30,9 @@
 //!
 //! **Cost** of a request: two messages in one round trip, or none if the owner issues it. Nothing is persisted.
 //!
-//! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. [Counterexamples](crate::counterexamples::single_copy) show what
-//! it does not guarantee.
+//! **Checked by** systems of two and three processes, with crashes; conformance of every step of a register to
+//! `tla/shared_memory/SingleCopy.tla`, which refines `tla/register/Histories.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::single_copy) show what it does not guarantee.
 
 #![doc(alias("central server"))]
 
