@@ -15,6 +15,7 @@ extern crate self as synod_mutants;
 #[doc(hidden)]
 pub mod copier;
 mod head;
+#[cfg_attr(not(feature = "lessons"), expect(dead_code))]
 mod switch;
 
 pub use head::Head;
