@@ -15,7 +15,7 @@ Examples:
   synod assignment raft homework-7   choose its directory
 
 In the new crate, README.md states the problem and `cargo test` grades src/solution.rs.
-It depends on this checkout of Synod, or on the repository or release that the tool was installed from.";
+It depends on your checkout of Synod, or on the commit or release of an installed tool.";
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
@@ -24,7 +24,7 @@ pub struct Assignment {
     name: Option<String>,
     /// A new or empty directory for the crate [default: NAME]
     directory: Option<PathBuf>,
-    /// Depend on Synod's repository at this URL, for example so that a class can build the crate
+    /// Depend on Synod's repository at this URL, so that a class can build the crate
     #[arg(long, value_name = "URL", requires = "name")]
     git: Option<String>,
 }
